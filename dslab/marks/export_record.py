@@ -373,7 +373,8 @@ class Export:
             lacks_decision = ({*last.get("remarks", ())} - {*student["remarks"]}
                               or (last.get("excused") and not student["excused"]))
             lacks_hand_in = "semester" in self.last and last.get("hand_in") and not student["hand_in"]
-            if lacks_decision or lacks_hand_in or (is_narrowed and student["hand_in"]):
+            lacks_late_days = self.last.get("has_late_days") and student["days_late"]
+            if lacks_decision or lacks_hand_in or lacks_late_days or (is_narrowed and student["hand_in"]):
                 settled.doubts.raise_doubt("replayed", [row])
 
     def is_outdated(self, settled: Settled) -> bool:

@@ -216,7 +216,11 @@ def adjustments(result: Entry) -> list[str]:
     if (late := result.get("late")) and not is_accepted:
         days = f"{late['days']} day{'s' * (late['days'] > 1)}"
         how = "marked as late in Canvas, which counts as one day" if result.get("marked_late") else f"{days} late"
-        lines.append(f"This hand-in was {how}. Points deducted: {points_text(late['penalty'])}.")
+        is_charged = late.get("spent") and not result.get("total_by_hand") and not result.get("excused")
+        spent = f" Late days spent: {late['spent']}." if is_charged else ""
+        lines.append(f"This hand-in was {how}.{spent} Points deducted: {points_text(late['penalty'])}.")
+    if "late_days_left" in result:
+        lines.append(result["late_days_left"])
     if "replaced_by" in result:
         lines.append(f"Another of your hand-ins counts instead of this one: {result['replaced_by']}.")
     return lines

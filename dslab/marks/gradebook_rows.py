@@ -60,10 +60,16 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     hand_ins, counted = choose_attempts(hand_ins, matching, rules.best, log)
     reviews.raise_doubts(hand_ins, rules.best)
 
+    for row, team in counted.items():  # each member of a team pays from their own late days
+        if "late" in team and len({rules.late_days.get(member) for member in matching.matches[team["name"]].rows}) > 1:
+            counted[row] = penalised(on_time[team["name"]], lateness, percent, matching.student(row), log, [row])
+            if counted[row]["late"] != team["late"]:
+                hand_ins[team["name"]] = hand_ins[team["name"]] | {"members_differ": True}
+
     for row, own in personal_marks(marks).items():
         if team := counted.get(row):  # a member's marks come before the penalty too
             share = for_member(row, on_time[team["name"]], own, marking)
-            counted[row] = penalised(share, lateness, percent, own[0][1].student, log)
+            counted[row] = penalised(share, lateness, percent, own[0][1].student, log, [row])
             hand_ins[team["name"]] = hand_ins[team["name"]] | {"members_differ": True}
         elif result := for_student_alone(row, hand_ins, most, own, marking):
             counted[row] = result

@@ -198,10 +198,12 @@ def is_late_by(words: str, time: datetime, due: datetime) -> bool:
     return any(abs(first * large + second * small - span) <= slack for large, small, slack in _READINGS)
 
 
-def with_penalty(hand_in: Entry, days: int, percent: float) -> Entry:
-    """A hand-in of results.json that is so many days late. A total that a person has set stays."""
+def with_penalty(hand_in: Entry, days: int, percent: float, free: int = 0) -> Entry:
+    """A hand-in of results.json that is so many days late, up to `free` of them at no cost. A total by hand stays."""
     if not days or hand_in.get("problem") or hand_in.get("total_by_hand"):
         return hand_in
-    penalty = number(round(min(hand_in["points"], hand_in.get("max_points", 0) * days * percent / 100), 2))
+    spent = {"spent": min(days, free)} if free else {}
+    charged = max(0, days - free)
+    penalty = number(round(min(hand_in["points"], hand_in.get("max_points", 0) * charged * percent / 100), 2))
     points = total([hand_in["points"], -penalty])
-    return hand_in | {"points": points, "late": {"days": days, "penalty": penalty}}
+    return hand_in | {"points": points, "late": {"days": days, "penalty": penalty, **spent}}

@@ -135,6 +135,7 @@ class Entry(_Entry, Submission, total=False):
     no_paper: bool              # a marker has found that the student was absent
     added: list[dict[str, Any]]
     late: dict[str, float]
+    late_days_left: str         # a sentence for the student
     marked_late: bool           # by Canvas, which gives no time, so the day in "late" was not measured
     excused: bool
     members_differ: bool

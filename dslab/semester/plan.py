@@ -31,7 +31,7 @@ _OF_RESIT = ("resit_of", "cap", "counts", "students")
 KEYS = {
     "": ("title", "class", "gradebook", "column", "grade_column", "late_penalty", "grace", "decimals", "pass", "close",
          "scale", "group", "work", "extension", "excused", "adjustment", "accept", "overrule", "time_zone",
-         "confirm"),
+         "confirm", "late_days"),
     "group": ("name", "weight", "best", "minimum"),
     "work": ("name", "weight", "group", "minimum", "teams", "part", *_OF_RESIT, *_SOURCE),
     "part": ("name", *_SOURCE),
@@ -238,6 +238,11 @@ class Decision:
     amount: Fraction
     reason: str
 
+    @property
+    def is_outright(self) -> bool:
+        """Whether it decides the mark whatever was handed in."""
+        return self.kind in ("excused", "new_total")
+
 
 @dataclass
 class Plan:
@@ -256,6 +261,11 @@ class Plan:
     pass_mark: Fraction | None
     scale: list[tuple[str, Fraction]]
     close: Fraction
+
+    @property
+    def late_days(self) -> int:
+        """How many days each student may be late in the whole semester without a penalty."""
+        return int(self.section.number("late_days", 0, 365, whole=True) or 0)
 
     @property
     def policies(self) -> list[Confirmation]:

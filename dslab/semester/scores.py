@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
 
@@ -14,11 +14,13 @@ from dslab.marks.holds.value import Excused, Final, Held, Outcome
 from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import ACCEPTED
 from dslab.semester.folders import enter_accepted, join_pieces
+from dslab.semester.late_days import Budget
 from dslab.semester.people import Class, in_our_words
 from dslab.semester.plan import Decision, Plan, Source, Work
 from dslab.semester.platform import close_comparison, not_compared, table_beside_platform
 from dslab.semester.sittings import Sitting, by_student, read_sitting
 from dslab.semester.sources import ABSENT, EXCUSED, GRADED, OPEN, Filling, Read, exact, text_of
+from dslab.semester.spending import spend_late_days
 
 __all__ = ["DIFFERS", "Score", "Scores", "read_scores", "settle_folder", "text_of"]
 
@@ -77,13 +79,14 @@ def read_scores(plan: Plan, course: Class) -> Scores:
     """
     scores = Scores(bonuses=by_student([one for one in plan.decisions if not one.works], course, []))
     sittings: dict[Work, Sitting] = {}
+    budgets = spend_late_days(plan, course).budgets
     for pieces in plan.folders.values():
-        settle_folder(plan, course, pieces, sittings)
+        settle_folder(plan, course, pieces, sittings, budgets)
         for read in _reads_of(pieces, sittings):
             read.forget_hand_ins()
     results = {}
     for work in plan.sittings:
-        sitting = sittings.get(work) or read_sitting(plan, work, course)
+        sitting = sittings.get(work) or read_sitting(plan, work, course, None, budgets)
         results[work] = {row: _score(sitting, row) for row in course.students}
         for source, read in zip(work.sources, sitting.reads, strict=True):
             scores.sources.append((work, source, read.rules, read.lines))
@@ -103,7 +106,7 @@ def read_scores(plan: Plan, course: Class) -> Scores:
 
 
 def settle_folder(plan: Plan, course: Class, pieces: Sequence[tuple[Work, Source]], sittings: dict[Work, Sitting],
-                  filling: Filling | None = None) -> tuple[Settled, Read] | None:
+                  budgets: Mapping[Source, Budget], filling: Filling | None = None) -> tuple[Settled, Read] | None:
     """Complete the marks of one folder. `week`, `gradebook` and `semester` all take theirs from here.
 
     Args:
@@ -114,7 +117,7 @@ def settle_folder(plan: Plan, course: Class, pieces: Sequence[tuple[Work, Source
     """
     for work, _ in pieces:
         if work not in sittings:
-            sittings[work] = read_sitting(plan, work, course, filling)
+            sittings[work] = read_sitting(plan, work, course, filling, budgets)
     reads = _reads_of(pieces, sittings)
     export, comparison = reads[0].export, reads[0].comparison
     if not export or not comparison:

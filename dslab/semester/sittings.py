@@ -11,8 +11,9 @@ from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.platforms.headings import key
 from dslab.outputs import is_same
 from dslab.semester.folders import enter_decisions
+from dslab.semester.late_days import Budget
 from dslab.semester.people import Class
-from dslab.semester.plan import Decision, Plan, Work, quoted
+from dslab.semester.plan import Decision, Plan, Source, Work, quoted
 from dslab.semester.sources import ABSENT, Filling, Points, Read, read_source
 
 ENOUGH = 5  # students, for their results to say something about the file
@@ -41,7 +42,9 @@ class Sitting:
         return [read.points[row] for read in self.reads]
 
 
-def read_sitting(plan: Plan, work: Work, course: Class, filling: Filling | None = None) -> Sitting:
+def read_sitting(
+    plan: Plan, work: Work, course: Class, filling: Filling | None, budgets: Mapping[Source, Budget]
+) -> Sitting:
     """Read a work's sources. Their marks are then complete, except for what the platform's cells say.
 
     Raises:
@@ -52,7 +55,11 @@ def read_sitting(plan: Plan, work: Work, course: Class, filling: Filling | None 
     reads = []
     for source in work.sources:
         is_filled = filling and is_same(filling.export.folder, source.path)
-        reads.append(read_source(source, work, course, teams, decisions, filling if is_filled else None))
+        budget = budgets.get(source)
+        reads.append(read_source(source, work, course, teams, decisions, filling if is_filled else None, budget))
+        export = reads[-1].export
+        if plan.late_days and export and export.rules.late_penalty and not (source.due and source.late_penalty):
+            raise source.section.error("`late_days` needs this work's `due` and `late_penalty` in the file; add them")
         for confirmation in source.confirmations:
             reads[-1].marks.doubts.confirm(confirmation.kind, course.confirmed(confirmation, reads[-1].people))
     registered = set(course.named(work.section.texts("students"), work.section))
@@ -112,11 +119,7 @@ def _may_have_sat(resit: Sitting, row: int) -> bool:
 
 def _hold_missing_work(sitting: Sitting, teams: Mapping[int, str]) -> None:
     """Missing work counts as 0, unless something suggests that the file is at fault and not the student."""
-    decided = {
-        row
-        for row, theirs in sitting.decisions.items()
-        if any(decision.kind in ("excused", "new_total") for decision in theirs)
-    }
+    decided = {row for row, theirs in sitting.decisions.items() if any(decision.is_outright for decision in theirs)}
     for read in sitting.reads:
         missing = [row for row in read.points if row not in decided and read.marks.mark(row) is None]
         without_team = [row for row in missing if teams and row not in teams]

@@ -40,6 +40,7 @@ from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
 from dslab.marks.uploads.record import is_other_worksheet, uploads_of
+from dslab.semester.late_days import Budget, hold_uncertain, require_times, tell_balances
 from dslab.semester.people import Class, People, in_our_words, roster_in, told_at
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
 from dslab.semester.platform import downloads, read_rulings
@@ -151,7 +152,7 @@ class Filling(NamedTuple):
 
 
 def read_source(source: Source, work: Work, course: Class, teams: Mapping[int, str],
-                decisions: Sequence[Decision], filling: Filling | None = None) -> Read:
+                decisions: Sequence[Decision], filling: Filling | None = None, budget: Budget | None = None) -> Read:
     """The points of the class. Of the work's `decisions`, the extensions are applied here.
 
     Raises:
@@ -165,7 +166,7 @@ def read_source(source: Source, work: Work, course: Class, teams: Mapping[int, s
         read = _ungraded(course, course.for_assignment(None, teams))
         read.has_deadline = bool(source.due)
     else:
-        reports = _Reports(source, work, course, teams, decisions, filling)
+        reports = _Reports(source, work, course, teams, decisions, filling, budget)
         read = reports.read()
         read.export, read.book = reports.export, reports.book
         read.has_deadline, read.comparison = bool(reports.deadline), reports.comparison
@@ -250,7 +251,7 @@ class _Reports:
     """A folder of reports, settled by the file's rules and those that were given by flag."""
 
     def __init__(self, source: Source, work: Work, course: Class, teams: Mapping[int, str],
-                 decisions: Sequence[Decision], filling: Filling | None) -> None:
+                 decisions: Sequence[Decision], filling: Filling | None, budget: Budget | None) -> None:
         self.source, self.section, self.course, self.is_exported = source, source.section, course, bool(filling)
         with told_at(self.section):
             assignment, results, waiting = read_results(source.path)
@@ -277,9 +278,13 @@ class _Reports:
             rules = replace(rules, new_tables=())
         if rules.deadline and source.due_doubts:
             rules = replace(rules, deadline=replace(rules.deadline, doubts=source.due_doubts))
-        self.deadline = rules.deadline
+        self.deadline, self.budget = rules.deadline, budget
+        if budget:
+            rules = replace(rules, late_days={row: budget.left(row).most for row in self.people.students})
         with told_at(self.section):
             self.settled = self._settle(cast("list[Entry]", results), rules, excused)
+            if budget:
+                require_times(self.settled)
         self.settled.doubts.reword(in_our_words)
         self.settled.doubts.extend(self.doubts)
         self._hold_unclear_extensions(decisions)
@@ -412,6 +417,9 @@ class _Reports:
             self._hold_lost()
         if self.chosen:
             self._narrow(most)
+        if self.budget:
+            hold_uncertain(settled, self.budget)
+            tell_balances(settled, self.budget)
         points, names = {}, hand_ins_by_row(settled)
         for row in self.course.students:
             counted = settled.counted.get(row)
@@ -477,7 +485,8 @@ class _Reports:
         """The points of a hand-in with its marks; `one` has no name if they were given without a hand-in."""
         name, ids = one["name"], unmarked(one)
         unread = [check["max_points"] for check in one.get("checks", ()) if check["id"] in ids]
-        own = {part: value for part, value in one.items() if part in ("struck", "added", "late", "marked_late")}
+        told = ("struck", "added", "late", "marked_late", "late_days_left")
+        own = {part: value for part, value in one.items() if part in told}
         said = adjustments(cast("Entry", own))
         if name in self.settled.extended:
             said.insert(0, f"Your deadline was {time_text(self.settled.extended[name])}.")
@@ -520,5 +529,5 @@ class _Reports:
                        if any(struck["title"] == f'"{check["title"]}"' for check in checks)]}
         if "added" in one:
             part["added"] = added
-        days = one.get("late", {}).get("days", 0)
-        return with_penalty(cast("Entry", part), days, self.deadline.penalty if self.deadline else 0)
+        days, spent = (one.get("late", {}).get(name, 0) for name in ("days", "spent"))
+        return with_penalty(cast("Entry", part), days, self.deadline.penalty if self.deadline else 0, spent)

@@ -24,6 +24,7 @@ from dslab.semester.plan import Plan, Source, Work, read_plan
 from dslab.semester.rules import join_rules, not_in_file
 from dslab.semester.scores import settle_folder
 from dslab.semester.sources import Filling
+from dslab.semester.spending import outdated_work, spend_late_days
 
 
 @dataclass
@@ -111,7 +112,9 @@ class SemesterColumn:
         """Return the points that count, in the rows of a gradebook; their comparison; and its row for each."""
         book = download.book
         export.history.add_class(self.course.ever_listed())
-        found = settle_folder(self.plan, self.course, self.pieces, {}, Filling(export, column, download))
+        filling = Filling(export, column, download)
+        spending = spend_late_days(self.plan, self.course, filling)
+        found = settle_folder(self.plan, self.course, self.pieces, {}, spending.budgets, filling)
         assert found is not None
         settled, read = found
         assert isinstance(settled.roster, People) and read.comparison
@@ -124,6 +127,7 @@ class SemesterColumn:
         for waiting in read_results(export.folder)[2]:
             del settled.hand_ins[waiting["name"]]
         settled.doubts.extend(self.course.doubts.values())
+        settled.doubts.extend(outdated_work(self.plan, self.course, spending, export.folder))
         settled.move_to(book, places)
         self._record(export, settled)
         return settled, read.comparison, rows
@@ -135,6 +139,8 @@ class SemesterColumn:
             "semester": Path(self.plan.section.where),
             "owners": [name for section in sections for name in section.values.get("owners", ())],
         }
+        if self.plan.late_days and export.rules.late_penalty:
+            export.semester["has_late_days"] = True
         named = next((path for section in sections for path in section.paths("worksheet")), None)
         book = settled.roster
         if named and book.participants and not (named.is_file() and read_rows(named, fit_of_headings) == book.rows):
@@ -162,8 +168,8 @@ def semester_of(reports: Path) -> SemesterColumn | None:
             print(f"{error}. That file was therefore ignored.", file=sys.stderr)
     if recorded:
         print(
-            f"{files[0]} is missing or no longer names {reports}, so its teams, exercises, excused work and "
-            "adjustments do not apply; its other rules apply as in the last export.",
+            f"{files[0]} is missing or no longer names {reports}, so its teams, exercises, late days, excused work "
+            "and adjustments do not apply; its other rules apply as in the last export.",
             file=sys.stderr,
         )
     return None

@@ -257,6 +257,12 @@ KINDS: dict[str, Kind] = {
         "deduct more with an adjustment, or waive the penalty with an extension of any length",
         can_confirm=True,
     ),
+    "late-days": Kind(
+        HOLD,
+        "Your hand-in was late, and it is not known yet how many late days your earlier work has left you.",
+        "the late penalty depends on the late days that earlier work has spent; grade that work, or settle its holds",
+        can_confirm=True,
+    ),
     # The lecturer's own marks and decisions.
     "whole": Kind(
         HOLD,
@@ -349,6 +355,7 @@ KINDS: dict[str, Kind] = {
     "resit": Kind(INFORMATION),
     "ignored-files": Kind(INFORMATION),
     "versions": Kind(INFORMATION),  # which of a student's differing notebooks are graded
+    "outdated": Kind(INFORMATION),  # the late days have changed the marks of other work
     "withdrawn": Kind(INFORMATION),
     "rule": Kind(INFORMATION),  # how a rule or a table was applied, or that it had no effect
     "upload": Kind(INFORMATION),  # the platform lacks a mark that is final

@@ -75,9 +75,10 @@ def _choose(row: int, graded: Sequence[Entry], matching: Matching, best: bool, l
     if len(graded) == 1:
         return graded[0]
 
-    def rank(hand_in: Entry) -> tuple[float, float]:
+    def rank(hand_in: Entry) -> tuple[float, ...]:
         when, points = _when(hand_in, matching), hand_in["points"]
-        return (points, when) if best else (when, points)
+        spent = hand_in.get("late", {}).get("spent", 0)  # an attempt that is no better must cost no late days
+        return (points, -spent, when) if best else (when, points)
 
     answered = [hand_in for hand_in in graded if not is_blank(hand_in)] or graded
     chosen = max(answered, key=rank)

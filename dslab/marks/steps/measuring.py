@@ -25,6 +25,7 @@ class Lateness:
         days: how many days late it is. One that is only marked as late, without a time, has one day.
         unclear: those that are late unless Moodle's unreadable extension covers them. They have no days.
         table_doubts: about the tables of extensions.
+        late_days: as in `Rules`.
     """
 
     times: dict[str, datetime]
@@ -33,6 +34,7 @@ class Lateness:
     days: dict[str, int] = field(default_factory=dict)
     unclear: list[str] = field(default_factory=list)
     table_doubts: list[TableDoubt] = field(default_factory=list)
+    late_days: Mapping[int, int] = field(default_factory=dict)
 
 
 def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: Rules, log: Log) -> Lateness:
@@ -53,7 +55,7 @@ def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: R
     times = _times(hand_ins, matching, rules.times)
     days = {name: _days(deadline, times.get(name), own.get(name), matching.origins[name].late) for name in hand_ins}
     unclear = [name for name in hand_ins if days[name] and name in granted and not granted[name] and name not in own]
-    return Lateness(times, granted, own, days | dict.fromkeys(unclear, 0), unclear, table_doubts)
+    return Lateness(times, granted, own, days | dict.fromkeys(unclear, 0), unclear, table_doubts, rules.late_days)
 
 
 def _granted_in_moodle(matching: Matching, earlier: Mapping[str, datetime | None]) -> dict[str, datetime | None]:

@@ -27,6 +27,7 @@ class Rules:
         expects_deadline: the course has a late penalty, so a missing deadline may be a slip.
         earlier_strikes: those of `strike` that the last export had.
         new_tables: those that no export has used. One that may mean something else is refused, not held.
+        late_days: by row, how many days of lateness cost a student nothing.
     """
 
     marks: Sequence[tuple[str, Rows]] = ()
@@ -44,3 +45,4 @@ class Rules:
     expects_deadline: bool = False
     earlier_strikes: Collection[str] = ()
     new_tables: Collection[str] = ()
+    late_days: Mapping[int, int] = field(default_factory=dict)
