@@ -1,13 +1,17 @@
-"""Films real runs in Chromium, and writes the pictures of the README and labs.md: python -m tests.readme_picture"""
+"""Films real runs in Chromium, and writes pictures for the README and the manual: python -m tests.readme_picture"""
 
 import io
+from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from PIL import Image
 from playwright.sync_api import sync_playwright
 
 from dslab import Lab, at
 from dslab.authoring.parts import parts_in
+from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, sample_files
 from dslab.protocols import chord, kafka, raft, transfer
+from dslab.week import cli as week
 from tests.browser import proof_sheets
 from tests.browser.beside_python import answer, show
 from tests.browser.conftest import CHROMIUM, FLAGS
@@ -19,6 +23,7 @@ from tests.places import ROOT
 PICTURE = ROOT / ".readme/lab.gif"
 PROOF, PROOF_SIZE = ROOT / "dslab/docs/pictures/proof.png", {"width": 1100, "height": proof_sheets.HEIGHT}
 LESSON = ROOT / "dslab/docs/pictures/lab.png"
+ANSWERS = ROOT / "dslab/docs/pictures/first-answers.png"
 WIDTH, HEIGHT, MOST_BYTES = 1000, 522, 2_000_000
 FRAME_MS, READING_MS, LAST_MS = 90, 800, 2200
 DRAWN = "() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))"
@@ -158,12 +163,25 @@ def write_lesson(browser):
     with_common_colours([picture.convert("RGB")])[0].save(LESSON, optimize=True)
 
 
+def write_answers(browser):
+    """Photograph the reasons on the first sheet of the sample class's first answers."""
+    page = browser.new_page(viewport={"width": WIDTH, "height": 440})
+    with TemporaryDirectory() as folder:
+        uploads, answers = Path(folder, HAND_INS), Path(folder, "answers.html")
+        uploads.write_bytes(sample_files()[HAND_INS])
+        assert week.main([ASSIGNMENT, str(uploads), "--answers", str(answers)]) == 0
+        page.goto(answers.as_uri())
+    page.locator("#sheet-1 [value=reasons]").check()
+    photograph(page).quantize(dither=Image.Dither.NONE).save(ANSWERS, optimize=True)
+
+
 def main():
     frames, durations = [], []
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=CHROMIUM, args=[*FLAGS, "--disable-lcd-text"])
         write_proof(browser)
         write_lesson(browser)
+        write_answers(browser)
         page = browser.new_page(viewport={"width": WIDTH, "height": HEIGHT})
         for duration in late_commit(page):
             page.evaluate(DRAWN)

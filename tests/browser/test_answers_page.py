@@ -1,8 +1,11 @@
 """The page of first answers in a real browser: its sheets unfold by the keyboard alone, and fit a projector."""
 
+from dataclasses import replace
+
 import pytest
 from playwright.sync_api import expect
 
+from dslab.week.answers.results import Row, Tally
 from tests.browser.accessibility import axe_violations
 from tests.marks.test_answers_page import MARKUP, page_of, prediction, problem
 
@@ -75,3 +78,10 @@ def test_a_remote_control_plays_the_run_and_goes_on_to_the_next_sheet(page, addr
     assert page.locator("#sheet-3 .tally code:visible").all_inner_texts() == ["False", *MARKUP]
     page.keyboard.press("PageUp")
     expect(page.locator("#sheet-3 [value=question]")).to_be_checked()
+
+
+def test_a_right_answer_that_nobody_gave_waits_for_the_reasons(page):
+    page.set_content(page_of(replace(problem(), tallies=[Tally("the term", {Row("2"): 6, Row("4", True): 0})])))
+    for step, shown in (("answers", ["6 of 6"]), ("reasons", ["6 of 6", "0 of 6"])):
+        page.locator(f"[value={step}]").check()
+        expect(page.locator(".tally .share:visible")).to_have_text(shown)

@@ -22,6 +22,7 @@ from dslab.authoring.course import read_course
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import read_source
 from dslab.commands.main import HANDED_OVER, main
+from dslab.demo.sample_class import HAND_INS, sample_files
 from dslab.exams.folder import Folder
 from dslab.exams.templates import templates_of
 from dslab.exams.written_sources import reserved_problems
@@ -242,6 +243,13 @@ def test_a_quiz_from_the_hand_ins_to_the_reports(capsys):
     assert scores() == ["30"] and "provisional" not in said
     line = "b: 3 of 3 questions on whole-raft are on the spare server."
     assert line in said and line in PAGES["dslab/docs/exams.md"]
+
+
+@pytest.mark.slow
+def test_first_answers_before_a_lecture():
+    Path("UPLOADS.zip").write_bytes(sample_files()[HAND_INS])
+    dslab("week 02-consensus UPLOADS.zip --answers answers.html --part 2.4")
+    assert re.findall(r"<h2>(.*?)</h2>", Path("answers.html").read_text("utf-8")) == ["2.4 An entry from an older term"]
 
 
 @pytest.mark.slow
