@@ -227,8 +227,12 @@ def test_the_catalogue_has_every_question_of_the_course():
     for source in map(read_source, all_sources_in()):
         asked = {cell.name for cell in source.cells if cell.kind == "code" and "=Prediction(" in cell.text}
         asked |= {cell.name for cell, _ in source.checked}
-        # In that cell, students write the question themselves.
-        assert asked - {entry.question.id for entry in catalogue_of(source)} <= {"cache-predict"}
+        assert asked <= {entry.question.id for entry in catalogue_of(source)}
+
+
+def test_a_lab_of_threads_finds_the_source_of_its_cell():
+    first, _ = catalogue_of(read_source(SOURCE.parent / "workshops" / "threads.py"))
+    assert first.question.lab().spec["title"] == "A first attempt"
 
 
 def test_the_runs_are_unlocked_and_drop_the_assumption_of_the_question():

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.expected import PROBLEM
+from dslab.authoring.folders import folder_of, notebook_place
 from dslab.authoring.parts import FOLDED, parts_of, title_of
 from dslab.authoring.pictures import with_drawings
 from dslab.authoring.questions import keys_in, with_questions
@@ -55,6 +56,7 @@ class _Part:
     def __init__(self, source: Source, number: str, cells: Cells) -> None:
         self.source, self.number, self.cells = source, number, cells
         self.title = title_of(cells[0]).removeprefix(f"{number} ").partition(": ")[0]
+        self._folder = (folder_of(source.path) / notebook_place(source.path)).parent
         self._unnumbered = count(1)
 
     def _text(self, cell: SourceCell) -> str:
@@ -93,14 +95,14 @@ class _Part:
             f"{key.run} Which line is the first to become false?",
             solution=self._folded(f"{name}-table"),
             options=tuple(f"{line.label}: {line.claim}" for line in key.lines),
-            lab=partial(course_code.lab_without, proof, key.assumption),
+            lab=partial(course_code.lab_without, proof, key.assumption, self._folder),
             code=code,
         )
 
     def predictions(self, place: int) -> Iterator[Entry]:
         cell, earlier = self.cells[place], self.cells[:place]
         for call in course_code.calls_in(cell, "Prediction"):
-            if key := course_code.prediction_of(call, [*earlier, cell]):
+            if key := course_code.prediction_of(call, [*earlier, cell], self._folder):
                 code = course_code.standing_alone(cell.text, earlier)
                 task = next((text for text in reversed(earlier) if text.kind == "markdown"), None)
                 question = Question(
@@ -110,7 +112,7 @@ class _Part:
                     key.question,
                     context=_without_headings(FOLDED.sub("", self._text(task))) if task else "",
                     options=tuple(option[1] for option in key.options),
-                    lab=partial(course_code.predicted_lab, code),
+                    lab=partial(course_code.predicted_lab, code, self._folder),
                     code=code,
                 )
                 yield Entry(question, key, key._record_name)

@@ -8,8 +8,11 @@ from __future__ import annotations
 
 import ast
 import io
+import linecache
+import sys
 from collections.abc import Sequence
 from contextlib import redirect_stdout, suppress
+from pathlib import Path
 from typing import Any
 
 from dslab.authoring.cells import SourceCell
@@ -55,34 +58,41 @@ class _Unlocked(ast.NodeTransformer):
         return None if node.arg == "predict" else node
 
 
-def value_of(code: str) -> Any:
-    """Return the value of the last line; None if it needs something that only a notebook has, such as an answer."""
+def _value_of(code: str, folder: Path) -> Any:
+    """Return the value of the last line, as in a notebook in this folder; None if it needs more, such as a program."""
     *statements, last = ast.parse(code).body
     scope: dict[str, Any] = {"__name__": "__main__"}
-    with suppress(Exception), redirect_stdout(io.StringIO()):
-        exec(compile(ast.Module(statements, []), "<course>", "exec"), scope)
-        return eval(ast.unparse(last), scope)
-    return None
+    file = f"<cell {hash(code)}>"
+    linecache.cache[file] = len(code), None, code.splitlines(keepends=True), file  # a lab of threads shows its source
+    sys.path.insert(0, str(folder))  # a lesson may keep its questions beside its notebook
+    try:
+        with redirect_stdout(io.StringIO()):
+            exec(compile(ast.Module(statements, []), file, "exec"), scope)
+            return eval(ast.unparse(last), scope)
+    except Exception:
+        return None
+    finally:
+        sys.path.remove(str(folder))
 
 
-def prediction_of(call: ast.Call, cells: Sequence[SourceCell]) -> Prediction | None:
+def prediction_of(call: ast.Call, cells: Sequence[SourceCell], folder: Path) -> Prediction | None:
     """Return the prediction that a call in the last of these cells makes."""
-    value = value_of(standing_alone(ast.unparse(call), cells))
+    value = _value_of(standing_alone(ast.unparse(call), cells), folder)
     return value if isinstance(value, Prediction) else None
 
 
-def predicted_lab(code: str) -> Lab | None:
+def predicted_lab(code: str, folder: Path) -> Lab | None:
     """Open the lab with which a prediction's code ends."""
     tree = ast.parse(code)
     if not _is_call(getattr(tree.body[-1], "value", tree), "Lab"):
         return None
-    lab: Lab | None = value_of(ast.unparse(_Unlocked().visit(tree)))
+    lab: Lab | None = _value_of(ast.unparse(_Unlocked().visit(tree)), folder)
     return lab
 
 
-def lab_without(proof_code: str, assumption: str) -> Lab | None:
+def lab_without(proof_code: str, assumption: str, folder: Path) -> Lab | None:
     """Open a proof's run without an assumption, if it is a simulated one."""
-    proof = value_of(proof_code)
+    proof = _value_of(proof_code, folder)
     if not proof or not isinstance(proof.without.get(assumption), Without):
         return None
     with redirect_stdout(io.StringIO()):
