@@ -105,6 +105,10 @@ ready()
 # To continue later, click the folder icon on the left and upload your file, under the same name, to the folder of the
 # notebook it replaces. Choose *Overwrite* and then, if asked, *Reload*. This restores your answers and ticks.
 #
+# A notebook also saves your first answer to each prediction and problem, unless your lecturer has switched this off.
+# From uploaded notebooks, your lecturer can make a page of what the class answered. That page shows no names, although
+# the upload itself is not anonymous. No mark depends on your [first answers](studying.md#your-first-answers).
+#
 # A lab forgets what you did when the notebook's Python process (the *kernel*) stops. To keep a run, choose *Script* in
 # the lab's *Menu*, press *Copy as code*, and paste the result into a cell.
 #

@@ -20,7 +20,7 @@ from dslab.host import has_extension, notebook_path
 from ..shell import notebook_shell, request_of_person
 
 FILE = ".dslab-first-answers"
-NOTICE = "Your first answer is saved in this notebook. It is not marked."
+NOTICE = "Your first answer is saved in this notebook. It never affects your mark."
 _STYLE = "color: var(--jp-content-font-color2, inherit)"
 
 _lines: dict[str, _Line] = {}  # the latest line below each question
