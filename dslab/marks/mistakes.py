@@ -40,6 +40,11 @@ def diagnosis(check: Check) -> tuple[str, str]:
     return question or check.get("hint") or story or shown(check)["words"], call[1] if call else check.get("call", "")
 
 
+def without_details(heading: str) -> str:
+    """Returns a diagnosis without the values, times and nodes of one answer."""
+    return _DETAIL.sub("…", heading)
+
+
 def mistake_key(check: Check) -> tuple[str, str, str]:
     """Returns what two failed checks have in common if they show the same mistake."""
     heading, call = diagnosis(check)

@@ -150,7 +150,8 @@ def test_the_page_has_the_largest_group_first_and_only_the_runs_of_visible_check
     page = marking_page("midterm", [], code_questions=failed.questions(), code_answers=failed.answers())
     data, runs = (json.loads(re.search(f'id="{name}">([^<]*)', page)[1]) for name in ("data", "runs"))
     answers = data["answers"]
-    assert {answer["source"] for answer in answers[:2]} == {"b", "c"} and answers[0]["group"] == answers[1]["group"]
+    assert {answer["source"] for answer in answers[:2]} == {"b", "c"}
+    assert answers[0]["group"] == answers[1]["group"] == "open: it returns …"
     assert len(answers) == 4 and len({answer["group"] for answer in answers}) == 3
     for answer in (answer for answer in answers if answer["source"] != "d"):
         assert runs["pages"][answer["run"]["page"]].startswith(f"open run of {answer['source']}")

@@ -9,7 +9,7 @@ from typing import Any
 from dslab.marks.feedback_text import shown
 from dslab.marks.marking.answers import digest
 from dslab.marks.marking.code_answers import CodeAnswer, code_in
-from dslab.marks.mistakes import diagnosis, mistake_key
+from dslab.marks.mistakes import diagnosis, mistake_key, without_details
 from dslab.marks.report_pages import line_in, split_run
 from dslab.marks.results import Check, Result
 from dslab.marks.text import visible
@@ -45,7 +45,9 @@ class FailedCode:
         for groups in self._groups.values():
             for key in sorted(groups, key=lambda key: (-len(groups[key]), key)):
                 members = [groups[key][name] for name in sorted(groups[key], key=digest)]
-                ordered += [member | {"group": members[0]["group"]} for member in members]
+                headings = {member["group"] for member in members}
+                heading = min(headings) if len(headings) == 1 else without_details(min(headings))
+                ordered += [member | {"group": heading} for member in members]
         return ordered
 
 
