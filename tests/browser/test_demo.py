@@ -114,6 +114,13 @@ def test_a_mark_for_the_sketch_counts_after_pasting_the_printed_command(page, ow
     expect(page.locator("body")).to_contain_text("25 of 25 points")
 
 
+def test_a_tutor_plays_a_failing_run_beside_the_code(page, sample):
+    marker = Marker(page, sample.folder / REPORTS / "by-hand.html", "lecturer")
+    marker.press("k Shift+Tab Enter", state="Not reviewed", progress="0 of 5 marked")
+    expect(page.frame_locator("#failure iframe").locator(".dslab-lab")).to_be_visible()
+    expect(page.locator(".listing")).to_contain_text("def pass_on(")
+
+
 def assert_shown(excerpt, printed):
     assert [line for line in excerpt.splitlines() if line not in ("…", *printed.splitlines())] == [], printed
 

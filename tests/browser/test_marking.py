@@ -225,7 +225,8 @@ def test_a_stray_sentence_changes_no_mark(page: Page, tmp_path: Path):
     ada.press("1 Enter ArrowLeft")
     before = page.evaluate(STORED)
     for place in ("Answer a0", "Answer a1"):
-        for sentence in ["bad proof", "2 of 3", "are you", "x = 1", "unclear", "why 2", "P2 fails", "zero", "3rd line"]:
+        for sentence in ["bad proof", "2 of 3", "are you", "x = 1", "unclear", "why 2", "P2 fails", "zero", "3rd line",
+                         "broken"]:
             page.evaluate(TYPE, sentence)
             ada.press("Enter 2 Enter Escape", said="You typed text", place=place)
             assert page.evaluate(STORED) == before, sentence

@@ -53,9 +53,9 @@ export function finish(sitting, { overrule = sitting.settling, samePaper = false
   else say(groupOf(next) === groupOf(finished) ? given : `${given} This answer fails in a different way.`);
 }
 
-/** Repeats the points and the remark of the marker's latest mark for this question, and goes on.
- * It never takes automatic points away, because the key is pressed quickly. @param {Sitting} sitting */
-export function repeatLast(sitting) {
+/** Copies the points and the remark of the marker's latest mark for this question, and returns true if it did.
+ * It never takes automatic points away, because its key is pressed quickly. @param {Sitting} sitting */
+export function adoptLast(sitting) {
   const { answer, question, ledger } = sitting;
   const others = ledger.data.answers.filter((other) => other.question === question.id && other !== answer);
   const marks = others.map((other) => sitting.markOf(other)).filter((mark) => mark.done);
@@ -67,7 +67,7 @@ export function repeatLast(sitting) {
       { problem: true });
   }
   adopt(sitting, last);
-  finish(sitting);
+  return true;
 }
 
 /** @param {Sitting} sitting */

@@ -1,5 +1,5 @@
 // The table of commands, from which keys, buttons and the help are served.
-import { adoptNext, finish, giveZero, repeatLast, score, showNextQuestion, showUnmarked, showUnreviewed, skip, toggleAbsent, toggleFlag, toggleRow, unmark } from "./actions.js";
+import { adoptLast, adoptNext, finish, giveZero, score, showNextQuestion, showUnmarked, showUnreviewed, skip, toggleAbsent, toggleFlag, toggleRow, unmark } from "./actions.js";
 import { byId, element, say } from "./dom.js";
 import { toggleCode } from "./dossier.js";
 import { openFiles, saveFile } from "./files_dialog.js";
@@ -23,6 +23,10 @@ function finishAndGoOn(sitting, samePaper = false) {
   const { answer, codeInHand } = sitting;
   finish(sitting, { samePaper });
   if (codeInHand && sitting.answer !== answer && !(samePaper && sitting.codeInHand)) openFind(sitting);
+}
+
+function repeatLast(sitting) {
+  if (adoptLast(sitting)) finishAndGoOn(sitting);
 }
 
 function overruleOthers(sitting) {

@@ -6,8 +6,8 @@ import { keyName } from "./keyboard.js";
 
 const PAUSE_MS = 1500; // Keys before such a pause are no part of the sentence.
 const SYLLABLE_MS = 400;
-/** Two different letters with a vowel. A or Z and then E marks a paper, and the field of P catches letters. */
-const SYLLABLE = /(?!AE|ZE|.P|(.)\1)([AEIOU][A-Z]|[A-Z][AEIO])$/i;
+/** Two different letters with a vowel, or "br". A or Z and then E marks a paper, and the field of P catches letters. */
+const SYLLABLE = /(?!AE|ZE|.P|(.)\1)([AEIOU][A-Z]|[A-Z][AEIO]|BR)$/i;
 const WITHIN_TEXT = ["Shift", "CapsLock", "AltGraph", "Dead", "Backspace"];
 const TEXT_FIELDS = "textarea, #query, #name";
 

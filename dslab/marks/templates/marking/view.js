@@ -101,7 +101,7 @@ function drawProgress({ share, open, unreviewed, disputed, marker, store, ledger
   setText("progress", written ? `${written - open.size} of ${written} marked${hasAbsent ? " or absent" : ""}` : "No written answers");
   const lapsed = [...unreviewed].filter((answer) => ledger.lapsed(answer).length).length;
   byId("review").hidden = !code;
-  setText("reviewed", `${code - unreviewed.size} of ${code} reviewed${lapsed ? `, ${lapsed} lapsed` : ""}`);
+  setText("reviewed", `${code - unreviewed.size} of ${code}${lapsed ? `, ${lapsed} lapsed` : ""}`);
   setText("marker-shown", marker);
   setText("disputes", isBlind ? "?" : String(disputed.size));
   setText("finish-label", settling ? "Settle, next" : "Done, next");
