@@ -60,11 +60,12 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     hand_ins, counted = choose_attempts(hand_ins, matching, rules.best, log)
     reviews.raise_doubts(hand_ins, rules.best)
 
-    for row, team in counted.items():  # each member of a team pays from their own late days
-        if "late" in team and len({rules.late_days.get(member) for member in matching.matches[team["name"]].rows}) > 1:
-            counted[row] = penalised(on_time[team["name"]], lateness, percent, matching.student(row), log, [row])
-            if counted[row]["late"] != team["late"]:
-                hand_ins[team["name"]] = hand_ins[team["name"]] | {"members_differ": True}
+    for row, shared in counted.items():  # each member of a team pays from their own late days
+        members = matching.matches[shared["name"]].rows if "late" in shared else ()
+        if len({rules.late_days.get(member) for member in members}) > 1:
+            counted[row] = penalised(on_time[shared["name"]], lateness, percent, matching.student(row), log, [row])
+            if counted[row]["late"] != shared["late"]:
+                hand_ins[shared["name"]] = hand_ins[shared["name"]] | {"members_differ": True}
 
     for row, own in personal_marks(marks).items():
         if team := counted.get(row):  # a member's marks come before the penalty too
