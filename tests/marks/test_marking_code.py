@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from dslab.marks.assignment import Assignment
 from dslab.marks.feedback_text import below_headline
 from dslab.marks.gradebook_rows import Rules, settle
 from dslab.marks.holds.value import Final, Held
@@ -147,7 +148,8 @@ def test_the_page_has_the_largest_group_first_and_only_the_runs_of_visible_check
         work["checks"][0] |= {"message": message, "line": 2}
         runs = {key: f'{key} run of {name}<script type="module">play()</script>' for key in ("open", "secret")}
         failed.add({"json": work, "answers": {"sums": name}, "runs": runs if name != "d" else {"secret": "secret run"}})
-    page = marking_page("midterm", [], code_questions=failed.questions(), code_answers=failed.answers())
+    midterm = Assignment("midterm", (), {}, {}, 0, ())
+    page = marking_page(midterm, [], code_questions=failed.questions(), code_answers=failed.answers())
     data, runs = (json.loads(re.search(f'id="{name}">([^<]*)', page)[1]) for name in ("data", "runs"))
     answers = data["answers"]
     assert {answer["source"] for answer in answers[:2]} == {"b", "c"}

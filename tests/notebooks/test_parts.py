@@ -118,7 +118,7 @@ def test_a_right_answer_is_right_whatever_else_a_student_has_defined(source, cap
                 run_as_kernel(cell.text, cell.name, names)
             if not (cell.is_code("check") or cell.is_code("hidden")):
                 continue
-            common = {*dir(builtins), *dslab.__all__, *dslab.moved.PROTOCOLS, "case", "check"}
+            common = {*dir(builtins), *dslab.__all__, *dir(dslab), "case", "check"}
             taken = {name for name in common | names.keys() if name not in needed and not name.startswith(RESERVED)}
             before = names.copy()
             names |= dict.fromkeys(taken, of_the_student)
