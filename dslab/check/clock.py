@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from dslab.sim import Trace, World
+from dslab.sim.records import records_of
 
 TICK_US = 50_000
 TICK_SHARE = 16  # in a long silence, a tick takes this fraction of the silence so far
@@ -44,6 +45,7 @@ def moments(trace: Trace, world: ClockedWorld, replay: Iterator[World]) -> Itera
     Once a property has read the time, it also yields the world as a `Tick`: between changes and at the end.
     """
     has_clock = not (trace.source and trace.source.by_hand)
+    times_us: list[int] = []  # of the events; few properties need them
     changed_us = asked_us = 0
     for _ in replay:
         if world.changed is not None:
@@ -51,10 +53,11 @@ def moments(trace: Trace, world: ClockedWorld, replay: Iterator[World]) -> Itera
             yield world
         if not (world._clock_readers and has_clock):
             continue
+        times_us = times_us or list(records_of(trace).select_events("time_us"))
         is_last = world.event + 1 == len(trace)
         while asked_us < trace.until_us:
             tick_us = min(trace.until_us, asked_us + max(TICK_US, (asked_us - changed_us) // TICK_SHARE))
-            if not is_last and tick_us >= trace._events[world.event + 1][0]:
+            if not is_last and tick_us >= times_us[world.event + 1]:
                 break
             world.time_us = asked_us = tick_us
             world.__class__, world.recorded = Tick, ()

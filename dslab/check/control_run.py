@@ -9,6 +9,7 @@ from typing import Any
 
 from dslab.sim import ClientReply, DslabError, Simulation, System, Violation
 from dslab.sim.case import Case
+from dslab.sim.records import records_of
 from dslab.sim.schedule import whole_ms
 
 from .exercises.printed import captured
@@ -61,7 +62,8 @@ def find_unanswered(system: System, case: Case, when: str) -> Failure | None:
     if not overdue:
         return None
     client, number, command, invoked_us = (overdue[0][key] for key in ("client", "number", "command", "invoked_us"))
-    replies = [m for _, target, m, *_ in trace._messages if target == client and isinstance(m, ClientReply)]
+    messages = records_of(trace).select_messages("target", "body")
+    replies = [m for target, m in messages if target == client and isinstance(m, ClientReply)]
     refused = any(m.number == number and not m.ok for m in replies)
     outcome = "was rejected every time (ok=False)" if refused else "was never answered"
     if cause:

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from dslab.sim import ScheduleError, Trace, Violation, World
 from dslab.sim.errors import NotRecorded
 from dslab.sim.properties import RESERVED, Judged, named_apart, not_recorded, set_own
+from dslab.sim.records import records_of
 
 from .calm import Calm
 from .clock import ClockedWorld, Tick, moments, needs_an_event
@@ -246,6 +247,7 @@ def stalled_since_us(trace: Trace, goal: Callable[..., Any]) -> int:
         return int(trace.events[-1].time_us)
     complaint: str | None = None        # None while the goal holds
     complaint_us = false_us = state_us = 0
+    patches = records_of(trace).patches
     for world in _readable(trace):
         if isinstance(world, Tick):
             continue
@@ -254,7 +256,7 @@ def stalled_since_us(trace: Trace, goal: Callable[..., Any]) -> int:
             complaint_us = world.time_us
         if previous is None:
             false_us = world.time_us
-        if any(not change[0].startswith("@") for change in trace._patches.get(world.event, ())):    # "@" is a timer
+        if any(not change[0].startswith("@") for change in patches.get(world.event, ())):    # "@" is a timer
             state_us = world.time_us
     late_us = max(calm.from_us, false_us, trace.until_us - calm.patience_us // 2)
     return next((us for us in (complaint_us, false_us, state_us) if 0 < us <= late_us), calm.from_us)

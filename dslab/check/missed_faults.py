@@ -5,6 +5,7 @@ from __future__ import annotations
 from dslab.sim import Trace
 from dslab.sim.case import Case
 from dslab.sim.plans import PLANS, message_phrase, plan_hits, spelling_hint
+from dslab.sim.records import records_of
 from dslab.sim.schedule import Action, call, check_schedule, to_us
 from dslab.sim.wording import count, listed
 
@@ -78,7 +79,7 @@ def _no_message(action: Action, trace: Trace) -> str:
 
 def _no_crash(action: Action, trace: Trace) -> str | None:
     node, since_us = action["node"], to_us(action["at"])
-    for time_us, kind, where, *_ in trace._events:
+    for time_us, kind, where in records_of(trace).select_events("time_us", "kind", "node"):
         if kind == "crash" and where == node and time_us >= since_us:
             return None
     return f"never crashes {node}, which sends too few messages from then on. Lower `messages` or move it earlier."

@@ -44,10 +44,9 @@ class Rest:
     def _has_changed(self, run: Simulation) -> bool:
         """Whether anything but routine has happened since the last look; starting a timer ("@name") is routine."""
         assert run.recorder is not None
-        events, patches = run.recorder.events, run.recorder.patches
-        new, self._seen = range(self._seen, len(events)), len(events)
-        for i in new:
-            if events[i][1] not in ROUTINE:
+        first, self._seen, patches = self._seen, len(run.recorder.events), run.recorder.patches
+        for i, kind in enumerate(run.recorder.select_events("kind", start=first), first):
+            if kind not in ROUTINE:
                 return True
             for change in patches.get(i, ()):
                 if change[0][0] != "@":

@@ -75,12 +75,11 @@ class Steering:
 
     def catch(self) -> None:
         """Gives the catcher the messages that were sent since the last call."""
-        messages = self.recorder.messages
         if self.catcher:
-            for number in range(self._seen, len(messages)):
-                source, target, *_, copy_of = messages[number]
-                self.catcher(number, source, target, copy_of is not None)
-        self._seen = len(messages)
+            for number in range(self._seen, len(self.recorder.messages)):
+                message = self.recorder.message_at(number)
+                self.catcher(number, message.source, message.target, message.copy_of is not None)
+        self._seen = len(self.recorder.messages)
 
     def release(self, numbers: Iterable[int]) -> None:
         """Lets held messages fly on."""

@@ -14,6 +14,7 @@ from dslab.sim import DeterminismError, DslabError, Simulation, System, Trace
 from dslab.sim.debuggers import DebuggerQuit, can_prompt, is_node_code, open_pdb
 from dslab.sim.frames import callers, is_own_frame
 from dslab.sim.recorder import OUTSIDE_STATE, Recorder
+from dslab.sim.records import RawEvent
 
 from .visibility import shown_lines, why_hidden
 
@@ -25,15 +26,15 @@ class _Finished(BaseException):
 class _Events(list[tuple[Any, ...]]):
     """Stands in for a recorder's events. Each is appended just before its handler runs."""
 
-    def __init__(self, index: int, begin: Callable[[tuple[Any, ...]], None]) -> None:
+    def __init__(self, index: int, begin: Callable[[RawEvent], None]) -> None:
         self._index, self._begin = index, begin
 
     def append(self, event: tuple[Any, ...]) -> None:
-        if len(self) > self._index and event[1] not in OUTSIDE_STATE:
+        if len(self) > self._index and RawEvent._make(event).kind not in OUTSIDE_STATE:
             raise _Finished
         super().append(event)
         if len(self) == self._index + 1:
-            self._begin(event)
+            self._begin(RawEvent._make(event))
 
 
 def break_at(system: System, trace: Trace, event: int, *, prompt: bool = True) -> None:
@@ -121,8 +122,8 @@ def _replay(system: System, trace: Trace, event: int, on_call: Callable[[FrameTy
     differs = DeterminismError(f"the replay does not reach the same event {event}; if you have changed the code, open "
                                "a new lab")
 
-    def begin(found: tuple[Any, ...]) -> None:
-        if found[:3] != (wanted.time_us, wanted.kind, wanted.node):
+    def begin(found: RawEvent) -> None:
+        if (found.time_us, found.kind, found.node) != (wanted.time_us, wanted.kind, wanted.node):
             raise differs
         silence.close()
         if on_call:

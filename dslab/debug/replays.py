@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sys
-from bisect import bisect_left
 from collections import defaultdict, deque
 from collections.abc import Iterator
 from contextlib import suppress
@@ -15,6 +14,7 @@ from typing import Any
 from dslab.check.exercises.printed import Printed, captured
 from dslab.sim import BudgetError, DeterminismError, DslabError, Simulation, System, Trace
 from dslab.sim.collector import uncollected
+from dslab.sim.records import records_of
 from dslab.sim.schedule import to_us
 from dslab.sim.simulation import BUDGET
 from dslab.sim.watchdog import HandlerTimeout
@@ -141,22 +141,21 @@ class _Replay(Simulation):
 
     def match_messages(self) -> None:
         """Finds the senders of new messages. They leave in order, but may wait for the disk, or die in a crash."""
-        events, messages = self.log.events, self.log.messages
-        for number in range(self.matched, len(messages)):
-            source, target, message, left, *_, original = messages[number][:10]
+        fresh = self.log.select_messages("source", "target", "body", "sent_event", "copy_of", start=self.matched)
+        for number, (source, target, message, left, original) in enumerate(fresh, self.matched):
             if original in self.senders:
                 self.senders[number] = self.senders[original]
             elif original is None and left is not None and (waiting := self.unsent.get((source, target))):
-                earliest = left
-                while events[earliest][1] in ("write", "invoke", "complete") and events[earliest][3] is not None:
-                    earliest = events[earliest][3]
+                earliest, event = left, self.log.event_at(left)
+                while event.kind in ("write", "invoke", "complete") and event.cause is not None:
+                    earliest, event = event.cause, self.log.event_at(event.cause)
                 while waiting and waiting[0][0].event < earliest:
                     waiting.popleft()
                 if waiting and earliest >= self.oldest:
                     step, send = waiting[0]
                     if step.event <= left and send.message.startswith(f"{type(message).__name__}("):
                         self.senders[number] = waiting.popleft()[0]
-        self.matched = len(messages)
+        self.matched = len(self.log.messages)
 
 
 def _equal_events(first: Trace, second: Trace) -> int:
@@ -171,8 +170,10 @@ def _equal_events(first: Trace, second: Trace) -> int:
 
 
 def _facts(trace: Trace) -> Iterator[tuple[Any, ...]]:
-    for event, (time, kind, node, _, message, _) in enumerate(trace._events):
-        yield time, kind, node, None if message is None else trace._messages[message][2], trace._patches.get(event)
+    records = records_of(trace)
+    bodies = list(records.select_messages("body"))
+    for event, (time, kind, node, message) in enumerate(records.select_events("time_us", "kind", "node", "message")):
+        yield time, kind, node, None if message is None else bodies[message], records.patches.get(event)
 
 
 def _common_events(old: Trace, new: Trace) -> int:
@@ -182,7 +183,7 @@ def _common_events(old: Trace, new: Trace) -> int:
         if repr(pair[0]) != repr(pair[1]):
             moments += [to_us(action["at"]) for action in pair if action]
             break
-    return min(bisect_left(old._events, min(moments), key=itemgetter(0)), _equal_events(old, new))
+    return min(records_of(old).count_events_before(min(moments)), _equal_events(old, new))
 
 
 def replay(system: System, trace: Trace, *, error: DslabError | None = None, previous: Recording | None = None,

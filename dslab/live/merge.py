@@ -214,19 +214,16 @@ class Merge:
         life, number, event, patch, sends = item.data
         if event is not None:
             _, kind, cause, message, detail = event
-            place: int | None = None
             caused = None if cause is None else self.events[node, life, cause]
-            if message is not None:
-                place = self.sent[item.needs]  # type: ignore[index]
-                record = recorder.messages[place]
-                caused = record[3]
-                record[5], record[6], record[7], record[8] = self.now, len(recorder.events), self.now, "delivered"
             self.events[node, life, number] = len(recorder.events)
             for field, helper in self.unrecorded.get((node, life, number), ()):
                 recorder.hidden.setdefault((node, field), (len(recorder.events), helper))
             if patch:
                 recorder.patches[len(recorder.events)] = [self._change(node, change) for change in patch]
-            recorder.events.append((self.now, kind, node, caused, place, self.codec.decode(detail)))
+            if message is None:
+                recorder.event(self.now, kind, node, caused, self.codec.decode(detail))
+            else:
+                recorder.delivered(self.now, node, self.sent[item.needs])  # type: ignore[index]
         keys = []
         for target, letter, body in sends:
             self.sent[node, letter] = len(recorder.messages)

@@ -72,7 +72,7 @@ def _check_work(position: Position) -> None:
     def too_much(run: Simulation) -> bool:
         nonlocal counted, size
         assert run.recorder
-        size += sum(len(repr(message[2])) for message in run.recorder.messages[counted:])
+        size += sum(len(repr(body)) for body in run.recorder.select_messages("body", start=counted))
         size += len(repr(run.recorder.patches.get(run.recorder.open)))
         counted = len(run.recorder.messages)
         return size > limits.LINK_TRACE_BYTES or len(run.recorder.events) > limits.LINK_EVENTS

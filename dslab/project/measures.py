@@ -14,6 +14,7 @@ from dslab.project.briefs import READ, Operation, told
 from dslab.project.faults import CLIENTS, CUSTOMERS, LAST_REQUEST, SERVERS, THE_END
 from dslab.project.guarantees import served
 from dslab.project.runs import Run
+from dslab.sim.records import records_of
 from dslab.sim.trace import MessageRecord
 
 WINDOW_MS = 500
@@ -112,7 +113,7 @@ def _names(runs: Sequence[Run]) -> int:
     free, room, size = set[str](), FREE_NAMES, 0
     for run in runs:
         for one in _between_servers(run) if "program" in run.system.classes[SERVERS[0]].shown_as else ():
-            kind, keys = run.trace._messages[one.id][2].wire
+            kind, keys = records_of(run.trace).message_at(one.id).body.wire
             for name in (name for name in (kind, *keys) if name not in free):
                 if len(name) <= room:
                     free.add(name)

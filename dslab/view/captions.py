@@ -44,6 +44,7 @@ from typing import Any, NamedTuple
 
 from dslab.sim import Message, MessageRecord, Node, System, Trace
 from dslab.sim.node import handler_name
+from dslab.sim.records import records_of
 from dslab.sim.staging import staging_of
 
 from .placeholders import FIELD, fill_text
@@ -153,7 +154,7 @@ class Wording(_Words):
 def wording(trace: Trace, system: System | None = None) -> Wording:
     """Reads the declarations. Without the system, only the labels of a trace that was simulated here are known."""
     classes = system.classes if system else {}
-    sent = dict.fromkeys(type(raw[2]) for raw in trace._messages if isinstance(raw[2], Message))
+    sent = dict.fromkeys(type(body) for body in records_of(trace).select_messages("body") if isinstance(body, Message))
     kinds = [*_handled_messages(list(dict.fromkeys(classes.values()))), *sent]
     staging = staging_of(*dict.fromkeys(classes.values()), system=system)
     found = Wording(_captions(classes, system), _of_messages(kinds, "label", staging.labels))

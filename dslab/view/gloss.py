@@ -9,6 +9,7 @@ from typing import Any
 
 from dslab.sim import Message, MessageRecord
 from dslab.sim.message import TEMPLATE_HEADING
+from dslab.sim.records import records_of
 from dslab.sim.shown_as import drawing_words
 
 from .scene import Reading, term_of
@@ -121,9 +122,9 @@ class Glosses:
 def glossary(reading: Reading) -> dict[str, str]:
     """{message type: the template in its docstring}, for types whose class is at hand."""
     found: dict[str, str] = {}
-    for raw in reading.trace._messages:
-        if isinstance(raw[2], Message) and type(raw[2]).__name__ not in found:
-            found[type(raw[2]).__name__] = template_of(type(raw[2]))
+    for body in records_of(reading.trace).select_messages("body"):
+        if isinstance(body, Message) and type(body).__name__ not in found:
+            found[type(body).__name__] = template_of(type(body))
     return found
 
 

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from bisect import bisect_right
 from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import Any, NamedTuple
 
 from dslab.check.invariants import VIOLATED, Verdict
 from dslab.sim import DslabError, ScheduleError, System, Trace
+from dslab.sim.records import records_of
 from dslab.sim.schedule import to_us, whole_ms
 from dslab.view import storyboard, survey
 from dslab.view.keyframes import BREAKS
@@ -53,17 +53,17 @@ class ObservedRun(Run):
     """A replay up to a time. It brings its own sentences, since it has no messages for a narrator to read."""
 
     def __init__(self, replay: Replay, until_us: int, properties: Properties) -> None:
-        whole = replay.trace
+        whole, records = replay.trace, records_of(replay.trace)
         self._replay = replay
         trace = Trace(
             system=whole.system, seed=0, schedule=[], until_us=until_us, servers=whole.servers, clients=whole.clients,
-            events=whole._events[: self._last_event(until_us) + 1], patches=whole._patches, messages=[],
+            events=records.first_events(self._last_event(until_us) + 1), patches=records.patches, messages=[],
         )  # fmt: skip
         trace.shown_as = replay.system.shown_as
         super().__init__(trace, None, properties)
 
     def _last_event(self, time_us: int) -> int:
-        return bisect_right(self._replay.trace._events, time_us, key=lambda event: event[0]) - 1
+        return records_of(self._replay.trace).count_events_before(time_us + 1) - 1
 
     @property
     def signed(self) -> str:

@@ -19,9 +19,9 @@ from dslab.check.invariants import AFTER_FAULTS, NOT_YET, REACHED, VIOLATED, Ver
 from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, Violation
 from dslab.sim.network import latency_range_us
 from dslab.sim.properties import named_apart
+from dslab.sim.records import with_own_states
 from dslab.sim.schedule import Action, to_us
 from dslab.sim.simulation import Simulation
-from dslab.sim.snapshot import keep
 from dslab.view import announce, pack, read, shared_prefix, survey
 from dslab.view.captions import node_wording, wording
 from dslab.view.dead_end import dead_end
@@ -173,7 +173,7 @@ class Run:
         system, own = self._properties.system, self._properties.own
         found = verdicts_on(self.trace, system.always, system.eventually, after_faults=system.after_faults)
         for prop, eventually in own.values():  # each by itself: it may change what it looks at
-            found += verdicts_on(_apart(self.trace), *(((), (prop,)) if eventually else ((prop,), ())))
+            found += verdicts_on(with_own_states(self.trace), *(((), (prop,)) if eventually else ((prop,), ())))
         return found
 
     @property
@@ -543,13 +543,6 @@ class Once(Runs):
 def _as_text(lanes: dict[str, Any]) -> dict[str, str]:
     """Lanes travel as one text, or ipywidgets would search every mark of every branch for buffers at each click."""
     return {"json": json.dumps(lanes, separators=(",", ":"))}
-
-
-def _apart(trace: Trace) -> Trace:
-    """The same trace with states of its own, so that whoever changes them changes nothing else."""
-    twin = copy(trace)
-    twin._patches = {event: keep(patch) for event, patch in trace._patches.items()}
-    return twin
 
 
 def _decided(verdicts: Sequence[Verdict]) -> list[Decided]:

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 from dslab.check.random_faults import PAUSE_MS, Kind
 from dslab.sim import ScheduleError, Simulation, Trace
 from dslab.sim.host import ABSENT, UP
+from dslab.sim.records import Records, records_of
 from dslab.sim.schedule import check_schedule, whole_ms
 
 from .workload import Commands, as_request
@@ -37,9 +38,9 @@ def measure_pace(trace: Trace, until: float) -> Pace:
 def timer_lengths(trace: Trace) -> dict[str, float]:
     """The timers that servers have set in a run, each with its greatest length in ms."""
     lengths: dict[str, float] = {}
-    for event, patch in trace._patches.items():  # `trace.events` would convert every value
+    for patch, node in records_of(trace).select_patches("node"):
         for change in patch:
-            if change[0][0] == "@" and change[1] and trace._events[event][2] not in trace.clients:
+            if change[0][0] == "@" and change[1] and node not in trace.clients:
                 name, (start, due, *_) = change[0][1:], change[1]
                 lengths[name] = max(lengths.get(name, 0), (due - start) / 1000)
     return lengths
@@ -47,10 +48,10 @@ def timer_lengths(trace: Trace) -> dict[str, float]:
 
 def first_senders(trace: Trace) -> set[str]:
     """Returns the nodes that have sent a message as they started, or as soon as their start was on disk."""
-    senders = set()
-    for source, _, _, event, *_ in trace._messages:
-        _, kind, _, cause, _, _ = trace._events[event]
-        if kind == "start" or kind == "write" and trace._events[cause][1] == "start":
+    senders, records = set(), records_of(trace)
+    kinds = list(records.select_events("kind"))
+    for source, event in records.select_messages("source", "sent_event"):
+        if kinds[event] == "start" or kinds[event] == "write" and kinds[records.event_at(event).cause] == "start":
             senders.add(source)
     return senders
 
@@ -116,10 +117,10 @@ class Nemesis:
         clients = self.system.clients
         return self.random.choice([name for name in clients if not self.sim.hosts[name].timers] or clients)
 
-    def trigger_of(self, events: Sequence[Any], event: int) -> int:
+    def trigger_of(self, events: list[Any], event: int) -> int:
         """The event that made a node send in this one. It is an earlier one if the messages waited for the disk."""
-        _, kind, _, cause, *_ = events[event]
-        return int(cause) if kind == "write" else event
+        found = Records(events, {}, []).event_at(event)
+        return int(found.cause) if found.kind == "write" else event
 
     def group_around(self, server: str, size: int) -> list[str]:
         """The server with random others. In a topology, they are connected."""

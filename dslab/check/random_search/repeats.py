@@ -5,6 +5,7 @@ from __future__ import annotations
 from dslab.check.calm import Calm
 from dslab.sim import System, Trace
 from dslab.sim.case import Case
+from dslab.sim.records import records_of
 
 from .nemesis import Nemesis
 from .styles import FAULTS
@@ -14,8 +15,9 @@ SHORT = 1 / 4  # a protocol is short if it is over within this share of a run
 
 def busy_period(control: Trace, until: float) -> tuple[float, float] | None:
     """Returns when a short protocol sends its first message and receives its last, in ms. None for other protocols."""
-    sent = [sent_us / 1000 for _, _, _, _, sent_us, *_ in control._messages]
-    last = max((due_us / 1000 for _, _, _, _, _, due_us, *_ in control._messages), default=until)
+    records = records_of(control)
+    sent = [sent_us / 1000 for sent_us in records.select_messages("sent_us")]
+    last = max((due_us / 1000 for due_us in records.select_messages("due_us")), default=until)
     return (min(sent), last) if last < SHORT * until else None
 
 

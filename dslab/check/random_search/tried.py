@@ -8,13 +8,14 @@ from dslab.check.calm import _link_arguments
 from dslab.check.shrink import has_reboot
 from dslab.sim import System, Trace
 from dslab.sim.network import latency_range_us
+from dslab.sim.records import records_of
 from dslab.sim.topology import covers
 
 
 def kinds_tried(system: System, trace: Trace) -> set[str]:
     """Returns the kinds of a search that took effect, among the names of other events."""
     happened, drops = set(), set()
-    for _, kind, _, _, _, detail in trace._events:
+    for kind, detail in records_of(trace).select_events("kind", "detail"):
         if isinstance(detail, dict) and "ignored" in detail:
             continue
         if kind == "drop":
@@ -25,7 +26,7 @@ def kinds_tried(system: System, trace: Trace) -> set[str]:
         happened -= {"partition", "cut", "heal"}
     if drops & {"loss", "action"}:
         happened.add("loss")
-    if any(copy_of is not None for _, _, _, _, _, _, _, _, _, copy_of, *_ in trace._messages):
+    if any(copy_of is not None for copy_of in records_of(trace).select_messages("copy_of")):
         happened.add("duplicate")
     if any(_slowed(system, trace)):
         happened.add("slow")
@@ -38,5 +39,6 @@ def _slowed(system: System, trace: Trace) -> Iterator[bool]:
     """Yields for each message whether it took longer than usual on a link whose latency the schedule changes."""
     links = {(act["source"], act["target"]) for act in trace.schedule if act["do"] == "link" and "latency" in act}
     usual_us = sum(latency_range_us(_link_arguments(system.network)["latency"], "latency"))
-    for source, target, _, _, sent_us, due_us, *_ in trace._messages if links else ():
+    messages = records_of(trace).select_messages("source", "target", "sent_us", "due_us")
+    for source, target, sent_us, due_us in messages if links else ():
         yield due_us - sent_us > usual_us and any(covers(ends, source, target) for ends in links)

@@ -17,6 +17,7 @@ from dslab.lessons.whole_quorum.system import is_program
 from dslab.lessons.whole_raft import scenarios
 from dslab.lessons.whole_raft.steering import Missed, Run
 from dslab.sim import Simulation
+from dslab.sim.records import RawMessage
 
 from .tables import (
     AT_START,
@@ -206,9 +207,11 @@ def _recorded_inputs(build: str, simulation: Simulation, server: str) -> tuple[l
     """Returns what a server was given in a run, and the messages from other servers that could also reach it."""
     recorder = simulation.recorder
     assert recorder is not None
-    sending = {record[3] for record in recorder.messages if record[0] == server != record[1]}
+    messages = [recorder.message_at(number) for number in range(len(recorder.messages))]
+    sending = {record.sent_event for record in messages if record.source == server != record.target}
     inputs, leaders, senders, last_us = [], set(), {}, 0
-    for number, (time_us, kind, node, _, message, _) in enumerate(recorder.events):
+    events = recorder.select_events("time_us", "kind", "node", "message")
+    for number, (time_us, kind, node, message) in enumerate(events):
         patches = recorder.patches.get(number, ())
         if ["role", "leader"] in patches:
             leaders.add(node)
@@ -218,30 +221,30 @@ def _recorded_inputs(build: str, simulation: Simulation, server: str) -> tuple[l
             senders[number] = "stored"
         if node != server:
             continue
-        if kind == "deliver" and (record := recorder.messages[message])[0] != server:
-            source, last_us = record[0], time_us
+        if kind == "deliver" and (record := messages[message]).source != server:
+            source, last_us = record.source, time_us
             is_request = source.startswith("c") or source in leaders
-            answers = "" if is_request else _request(build, recorder, record)
-            inputs.append(Input("gets", source, record[2], answers, senders.get(record[3], "")))
+            answers = "" if is_request else _request(build, recorder, messages, record)
+            inputs.append(Input("gets", source, record.body, answers, senders.get(record.sent_event, "")))
         elif kind == "restart":
             inputs.append(Input("restarts"))
         elif kind == "timer" and number in sending and (build == RAFT or time_us - last_us > 8_000):
             inputs.append(Input("waits"))
-    lost = [record for record in recorder.messages if record[1] == server and record[8] == "dropped"]
+    lost = [record for record in messages if record.target == server and record.fate == "dropped"]
     foreign = inputs[: len(inputs) // 2 + 10]
-    foreign += [Input("gets", record[0], record[2]) for record in lost if build == STORE] * 2
+    foreign += [Input("gets", record.source, record.body) for record in lost if build == STORE] * 2
     return inputs[:MOST_INPUTS], [row for row in foreign if row.source.startswith("n")]
 
 
-def _request(build: str, recorder: Any, reply: list[Any]) -> str:
+def _request(build: str, recorder: Any, messages: list[RawMessage], reply: RawMessage) -> str:
     """Returns the text of the message that a reply answers, or "" if it is no reply."""
-    source, target, _, event, sent_us, *_ = reply
     if build == RAFT:
-        is_caused = event is not None and recorder.events[event][1] == "deliver"
-        earlier = [recorder.messages[recorder.events[event][4]]] if is_caused else []
+        event = None if reply.sent_event is None else recorder.event_at(reply.sent_event)
+        earlier = [messages[event.message]] if event and event.kind == "deliver" else []
     else:  # a store may reply later, after it has saved
-        earlier = [record for record in recorder.messages if record[8] == "delivered" and record[7] <= sent_us]
-    return next((text_of(record[2]) for record in reversed(earlier) if record[:2] == [target, source]), "")
+        earlier = [record for record in messages if record.fate == "delivered" and record.end_us <= reply.sent_us]
+    link = reply.target, reply.source
+    return next((text_of(record.body) for record in reversed(earlier) if (record.source, record.target) == link), "")
 
 
 def _shortened(table: Table, length: Callable[..., int]) -> Table | None:

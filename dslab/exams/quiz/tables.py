@@ -110,8 +110,9 @@ def _play_row(simulation: Simulation, table: Table, row: Input) -> Output:
     assert recorder is not None
     seen, now = len(recorder.messages), simulation.now_us / 1000
 
-    def sent() -> list[list[Any]]:
-        return [record for record in recorder.messages[seen:] if record[0] == table.server != record[1]]
+    def sent() -> list[tuple[str, Any]]:
+        fresh = recorder.select_messages("source", "target", "body", start=seen)
+        return [(target, message) for source, target, message in fresh if source == table.server != target]
 
     if row.do == "gets":
         simulation._transmit(simulation.hosts[row.source].link(table.server), row.message, None)
@@ -123,7 +124,7 @@ def _play_row(simulation: Simulation, table: Table, row: Input) -> Output:
     simulation.run(simulation.now_us / 1000 + table.row_ms)
     if simulation.hosts[table.server].status != UP:  # a program that panics raises nothing here, but has crashed
         return FAILS
-    texts = sorted((target, text_of(message)) for _, target, message, *_ in sent())
+    texts = sorted((target, text_of(message)) for target, message in sent())
     return Output(tuple(texts), _named_values(recorder.shown[table.server]) if table.build == RAFT else {})
 
 

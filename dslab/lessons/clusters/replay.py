@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from dslab.sim import Node, System, Trace
+from dslab.sim.records import RawEvent
 from dslab.view.sentences.teller import TurningPoint, turning
 from dslab.view.words import Said
 from dslab.widgets.live import Replay
@@ -50,7 +51,7 @@ class ReplayWriter:
         self._system = System({**servers, **clients}, name=title)
         self._system.servers, self._system.clients = list(servers), list(clients)
         self._keeps_up = keeps_up
-        self._events: list[Any] = []
+        self._events: list[RawEvent] = []
         self._patches: dict[int, list[list[Any]]] = {}
         self._states: dict[str, dict[str, Any]] = {}
         self._says: dict[int, Said] = {}
@@ -108,7 +109,7 @@ class ReplayWriter:
             changes = [name for name in state if name not in old or old[name] != state[name]]
             self._patches[len(self._events)] = [patch_of(name, old.get(name), state[name]) for name in changes]
             self._states[node] = state
-        self._events.append((time_us, kind, node, None, None, detail or {}))
+        self._events.append(RawEvent(time_us, kind, node, detail=detail or {}))
 
     def _tell(self, said: Said) -> None:
         event = len(self._events) - 1

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from dslab.sim import Trace
+from dslab.sim.records import RawEvent, records_of
 
 # The fields and details of a recording that name servers. Others may hold a user's text, such as the order "b1".
 _NAMING = ("groups", "server", "leader", "leaders", "replicas", "in_sync", "controller")
@@ -37,14 +38,15 @@ class Roles:
 
     def rename(self, trace: Trace, **first_detail: Any) -> Trace:
         """Return a recording under the names that the student sees, with this detail in its first event."""
-        events: list[Any] = []
-        for time_us, kind, node, cause, message, detail in trace._events:
+        records = records_of(trace)
+        events: list[RawEvent] = []
+        for number, (kind, node, detail) in enumerate(records.select_events("kind", "node", "detail")):
             shown = node if kind == "start" else self._rename(node)  # all start alike, and their order is the picture's
             renamed = {key: self._rename(value) if key in _NAMING else value for key, value in detail.items()}
-            events.append((time_us, kind, shown, cause, message, renamed if events else first_detail))
+            events.append(records.event_at(number)._replace(node=shown, detail=renamed if events else first_detail))
         patches = {
             event: [self._rename(change) if change[0] in _NAMING else change for change in patch]
-            for event, patch in trace._patches.items()
+            for event, patch in records.patches.items()
         }
         return Trace(
             system=trace.system, seed=0, schedule=[], until_us=trace.until_us, servers=trace.servers,

@@ -13,6 +13,7 @@ from typing import Any
 from dslab.lessons.clusters.moments import patch_of
 from dslab.lessons.kafka.replay.moments import MOST_EVENTS
 from dslab.sim import Trace
+from dslab.sim.records import RawEvent
 
 
 class Recorder:
@@ -24,7 +25,7 @@ class Recorder:
         self._state: dict[str, dict[str, Any]] = {}
         self._servers: list[str] = []
         self._clients: list[str] = []
-        self._events: list[Any] = []
+        self._events: list[RawEvent] = []
         self._patches: dict[int, list[list[Any]]] = {}
         for broker in brokers:
             self.add("start", broker)
@@ -45,7 +46,7 @@ class Recorder:
             state = self._state.setdefault(node, {})
             self._patches[len(self._events)] = [patch_of(name, state.get(name), new) for name, new in fields.items()
                                                 if state.get(name, ...) != new]
-            self._events.append((self._now_us(), kind, node or None, None, None, detail or {}))
+            self._events.append(RawEvent(self._now_us(), kind, node or None, detail=detail or {}))
             state |= fields
 
     def update(self, kind: str, node: str, **fields: Any) -> None:

@@ -645,7 +645,8 @@ def interrupted_saves(d: Director, *, times: int = 2) -> None:
         d.sleep(int(d.pace + d.now) - d.now)
         began, first = d.now, len(d.recorder.messages)
         d.wait(d.write(a, key))
-        answers = [m[4] / 1000 - began for m in d.recorder.messages[first:] if m[:2] == [b, a]]
+        sent = d.recorder.select_messages("source", "target", "sent_us", start=first)
+        answers = [sent_us / 1000 - began for source, target, sent_us in sent if (source, target) == (b, a)]
         d.sleep(int(d.pace + d.now) - d.now)
         d.write(a, d.key())
         d.sleep(max(0, max(answers, default=0) - (1.5 if turn % 3 == 1 else 0.5)))      # a save may need two syncs

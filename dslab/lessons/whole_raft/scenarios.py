@@ -260,7 +260,7 @@ def two_candidates(run: Run, between: str = "") -> None:
     with run.catching(lambda source, _: source in run.servers and run[source].role == "candidate", "hold") as held:
         first = run.find(lambda one: run[one].role == "candidate")
         run.find(lambda one: run[one].role == "candidate" and run[one].term == run[first].term, run.others(first))
-    early = [number for number in held if run.recorder.messages[number][0] == first]
+    early = [number for number in held if run.recorder.message_at(number).source == first]
     run.release(early)
     voter = run.find(lambda one: run[one].voted_for == first, run.others(first))
     if between == "restart":
@@ -283,7 +283,7 @@ def voter_is_behind(run: Run) -> None:
             first = run.find(lambda one: run[one].role == "candidate", rest)
             run.find(lambda one: run[one].role == "candidate" and run[one].term == run[first].term, run.others(first))
     run.do("heal")
-    early = [number for number in held if run.recorder.messages[number][0] == first]
+    early = [number for number in held if run.recorder.message_at(number).source == first]
     run.release(early)
     run.wait(60, lambda: run.leads(first))
     run.do("cut", source=voter, target=first)       # so that its log is not repaired
@@ -327,7 +327,7 @@ def late_votes(run: Run) -> None:
     with run.catching(run.is_vote, "hold") as held:
         run.reach(lambda: held)
         run.wait(30)
-    candidate = run.recorder.messages[held[0]][1]
+    candidate = run.recorder.message_at(held[0]).target
     term = run[candidate].term
     with run.skewing(candidate), run.catching(run.is_vote, "drop"):
         run.reach(lambda: run[candidate].role == "candidate" and run[candidate].term > term)
@@ -434,7 +434,7 @@ def lost_results(run: Run, then: str = "") -> None:
     with run.catching(lambda _, target: target in ("c1", "c2"), "drop") as lost:
         run.ask("c1", "x+=(#)", leader)
         run.ask("c2", "s:>#", leader)
-        run.reach(lambda: {run.recorder.messages[number][1] for number in lost} == {"c1", "c2"})
+        run.reach(lambda: {run.recorder.message_at(number).target for number in lost} == {"c1", "c2"})
     run.split(["c1", "c2"])
     run.call("c3", "x+=(#)", leader)
     if then == "crash":

@@ -40,8 +40,8 @@ def _silence_ms(run: Run) -> float:
     run.split(*([server] for server in run.servers))
     start = run.now
     run.wait(20)        # for replies to what was on its way
-    messages, first = run.recorder.messages, len(run.recorder.messages)
-    run.reach(lambda: followers <= {one[0] for one in messages[first:]})
+    first = len(run.recorder.messages)
+    run.reach(lambda: followers <= {*run.recorder.select_messages("source", start=first)})
     return run.now - start
 
 
@@ -52,7 +52,8 @@ def _heartbeat_ms(run: Run) -> float:
     run.wait(400)
     if any(run[server].term > term for server in run.servers):
         run.disturbance = f"a new election interrupts {leader}'s term as leader, although nothing has failed."
-    sent = {follower: [one[4] / 1000 for one in run.recorder.messages[first:] if one[:2] == [leader, follower]]
+    fresh = list(run.recorder.select_messages("source", "target", "sent_us", start=first))
+    sent = {follower: [sent_us / 1000 for source, target, sent_us in fresh if (source, target) == (leader, follower)]
             for follower in run.others(leader)}
     return max(after - before for times in sent.values() for before, after in pairwise([start, *times, run.now]))
 
@@ -72,7 +73,7 @@ def _steady(run: Run, most_messages: float = inf) -> None:
 def _sent(run: Run) -> list[object]:
     """The messages between servers during the steady writes."""
     start = run.simulation.history[1]["invoked_us"]
-    return [m for source, target, m, _, sent_us, *_ in run.recorder.messages
+    return [m for source, target, m, sent_us in run.recorder.select_messages("source", "target", "body", "sent_us")
             if {source, target} <= {*run.servers} and 0 <= sent_us - start < 1000 * WRITES * EVERY_MS]
 
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from dslab.lessons.zookeeper.replay.moments import FILE, ZNODES
 from dslab.sim import Trace
+from dslab.sim.records import RawEvent
 
 from .monitor import MOST_NODES
 from .observations import Observation
@@ -34,7 +35,7 @@ def trace_of(system: str, members: Sequence[str], seen: Sequence[Observation], s
 class _Run:
     def __init__(self, members: Sequence[str], start_us: int) -> None:
         self.time_us, self._start_us = 0, start_us
-        self.events: list[Any] = []
+        self.events: list[RawEvent] = []
         self.patches: dict[int, list[list[Any]]] = {}
         self.clients: list[str] = []
         self._state: dict[str, dict[str, Any]] = {}
@@ -51,7 +52,7 @@ class _Run:
     def _event(self, kind: str, node: str, detail: dict[str, Any], **fields: Any) -> None:
         state = self._state.setdefault(node, {})
         self.patches[len(self.events)] = [[name, new] for name, new in fields.items() if state.get(name, ...) != new]
-        self.events.append((self.time_us, kind, node or None, None, None, detail))
+        self.events.append(RawEvent(self.time_us, kind, node or None, detail=detail))
         state |= fields
 
     def _tree_event(self, kind: str, **detail: Any) -> None:

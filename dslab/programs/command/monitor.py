@@ -33,7 +33,7 @@ class Monitor:
         assert simulation.recorder is not None
         self.simulation, self.flags, self.ms, self.warn = simulation, flags, ms, warn
         self.storm = ""
-        self._messages = simulation.recorder.messages
+        self._recorder = simulation.recorder
         self._window = self._judged = (0, 0)               # how many messages and requests there were then
         self._early_ms = [share * ms for share in EARLY_SHARES]
         self._open: list[dict[str, Any]] = []
@@ -47,7 +47,7 @@ class Monitor:
 
     def status(self) -> str:
         """Returns the simulated time and the count of messages."""
-        return f"{self.simulation.now_us / 10**6:,.1f} s simulated, {len(self._messages):,} messages"
+        return f"{self.simulation.now_us / 10**6:,.1f} s simulated, {len(self._recorder.messages):,} messages"
 
     def checkpoints(self, until_ms: float) -> Iterator[None]:
         """Runs to the end, or until a program has exited. Yields where the history should be judged."""
@@ -57,19 +57,19 @@ class Monitor:
             if self._advance(target):
                 ms = target
             if ms < self.ms and self._is_due(ms):
-                self._judged = len(self._messages), len(simulation.history)
+                self._judged = len(self._recorder.messages), len(simulation.history)
                 yield
 
     def _advance(self, ms: float) -> bool:
         """Runs until that time and returns True, unless it pauses earlier to look for a storm."""
-        simulation, messages, (sent, asked) = self.simulation, self._messages, self._window
+        simulation, recorder, (sent, asked) = self.simulation, self._recorder, self._window
         most = sent + STORM_MESSAGES
-        simulation.run(ms, lambda _: len(messages) >= most)
-        if len(messages) < most:
+        simulation.run(ms, lambda _: len(recorder.messages) >= most)
+        if len(recorder.messages) < most:
             return True
-        self._window = len(messages), len(simulation.history)
+        self._window = len(recorder.messages), len(simulation.history)
         if not self.storm:
-            self.storm = storm(simulation.trace(), len(messages) - sent, len(simulation.history) - asked,
+            self.storm = storm(simulation.trace(), len(recorder.messages) - sent, len(simulation.history) - asked,
                                self.flags.node_count)
             if self.storm and self.warn:
                 self.warn(self.storm)
@@ -85,7 +85,8 @@ class Monitor:
         if self._early_ms and ms >= self._early_ms[0]:
             self._early_ms = [later for later in self._early_ms if later > ms]
             return True
-        return 2 * judged <= entries <= CHEAP_ENTRIES or len(self._messages) - sent >= MESSAGES_AN_ENTRY * entries
+        fresh = len(self._recorder.messages) - sent
+        return 2 * judged <= entries <= CHEAP_ENTRIES or fresh >= MESSAGES_AN_ENTRY * entries
 
     def _has_wrong_answer(self) -> bool:
         """Looks once at each new answer, for the mistakes that need no search. The judge has the last word."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 from itertools import permutations
 from random import Random
@@ -11,6 +10,7 @@ from typing import Any
 from dslab.check.random_search.nemesis import Nemesis
 from dslab.check.random_search.styles import MOST_STEPS, Watcher, cued_phases, restart_quickly
 from dslab.sim import System
+from dslab.sim.records import Records
 from dslab.sim.topology import covers
 
 from ..bodies import SERVICES
@@ -66,8 +66,8 @@ class ProgramNemesis(Nemesis):
         """Whether a client has no open request."""
         return "retry" not in self.sim.hosts[client].timers
 
-    def trigger_of(self, events: Sequence[Any], event: int) -> int:
-        return trigger_of(events, event)
+    def trigger_of(self, events: list[Any], event: int) -> int:
+        return trigger_of(Records(events, {}, []), event)
 
     def partition(self, group: list[str], split_clients: bool = False) -> None:
         super().partition(group)

@@ -83,7 +83,11 @@ class Interceptor:
 
     def _watch(self, sim: Simulation) -> bool:
         self.now = sim.now_us // 1000
-        for source, target, m, event, sent_us, *_ in self._recorder.messages[len(self._sent) :]:
+        if len(self._recorder.messages) == len(self._sent):
+            return False
+        fresh = self._recorder.select_messages("source", "target", "body", "sent_event", "sent_us",
+                                               start=len(self._sent))
+        for source, target, m, event, sent_us in list(fresh):
             is_answer = target in CUSTOMERS and bool(getattr(m, "ok", False))
             sent = Sent(len(self._sent), source, target, type(m), self._call_of(event, target), is_answer)
             self._sent.append(sent)
@@ -102,12 +106,13 @@ class Interceptor:
     def _call_of(self, event: int | None, caller: str) -> Sent | None:
         """Returns the caller's message that has led to an event, also by way of a few disk writes."""
         while event is not None:
-            time_us, kind, _, event, number, _ = self._recorder.events[event]
-            if self._sim.now_us - time_us > 3_000 * DISK[1]:
+            found = self._recorder.event_at(event)
+            if self._sim.now_us - found.time_us > 3_000 * DISK[1]:
                 break
-            if kind == "deliver":
-                call: Sent = self._sent[number]
+            if found.kind == "deliver":
+                call: Sent = self._sent[found.message]
                 return call if call.source == caller else None
+            event = found.cause
         return None
 
     def _release(self, sent: Sent) -> None:
