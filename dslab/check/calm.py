@@ -9,7 +9,7 @@ from dslab.sim import Network, Node, System, Trace
 from dslab.sim.network import Exponential, LogNormal, latency_range_us
 from dslab.sim.schedule import Action, to_us
 from dslab.sim.topology import covers
-from dslab.sim.verbs import VERB_TABLE
+from dslab.sim.verbs import VERB_TABLE, resets
 from dslab.sim.wording import listed
 
 LASTING = {verb.lasts.ended_by: verb.lasts.words for verb in VERB_TABLE.values() if verb.lasts}
@@ -23,8 +23,7 @@ def repairs(schedule: Sequence[Action], system: System) -> list[Action]:
         place: Action = {name: action[name] for name in ("node", "source", "target", "message") if name in action}
         undone = {"crash": "resume", "deliver": "release", "drop": "release", "delay": "release"}.get(verb, verb)
         needed.pop((undone, *place.values()), None)
-        sets_clock_right = verb == "skew" and not action.get("offset") and action.get("rate", 1) == 1
-        if (lasts := VERB_TABLE[verb].lasts) and verb != "link" and not sets_clock_right:
+        if (lasts := VERB_TABLE[verb].lasts) and verb != "link" and not resets(verb, action):
             needed[lasts.ended_by, *place.values()] = {"do": lasts.ended_by, **place}
         elif verb == "heal":
             needed = {key: kept for key, kept in needed.items() if key[0] != "mend"}

@@ -10,6 +10,7 @@ from typing import Any, Final, Literal, get_args
 
 from dslab.sim import ScheduleError, System
 from dslab.sim.numpy_numbers import accepts_numpy
+from dslab.sim.verbs import DRAWN
 
 Action = dict[str, Any]
 Kind = Literal["request", "crash", "restart", "partition", "heal", "loss", "duplicate", "reboot", "timeout", "pause",
@@ -59,7 +60,15 @@ def random_schedule(system: System, seed: int, until: float, kinds: Sequence[Kin
         faults.at += random.randint(*PAUSE_MS)
         if faults.at >= until or not bag:
             return sorted((act for act in faults.schedule if act["at"] < until), key=lambda act: act["at"])
-        getattr(faults, random.choice(bag))()
+        if (kind := random.choice(bag)) in DRAWN:
+            faults._add(kind, node=random.choice(system.servers), **draw_arguments(kind, random))
+        else:
+            getattr(faults, kind)()
+
+
+def draw_arguments(verb: str, random: Random) -> dict[str, Any]:
+    """Chooses the arguments of a fault whose entry in the table of verbs has `drawn`."""
+    return {name: random.choice(values) for name, values in DRAWN[verb].items()}
 
 
 def read_kinds(kinds: Iterable[Any]) -> tuple[Kind, ...]:
@@ -76,7 +85,7 @@ def read_kinds(kinds: Iterable[Any]) -> tuple[Kind, ...]:
 
 
 class _Faults:
-    """A schedule that grows. Each kind of action has a method, which adds nothing where it is impossible."""
+    """A schedule that grows. Each kind outside `DRAWN` has a method, which adds nothing where it is impossible."""
 
     def __init__(self, system: System, random: Random) -> None:
         self.servers, self.clients, self.random = system.servers, system.clients, random
@@ -139,9 +148,6 @@ class _Faults:
 
     def timeout(self) -> None:
         self._add("timeout", node=self.random.choice(self.servers))
-
-    def skew(self) -> None:
-        self._add("skew", node=self.random.choice(self.servers), rate=self.random.choice([0.5, 0.9, 1, 2]))
 
     def partition(self) -> None:
         size = self.random.randint(1, max(1, len(self.servers) - 1))

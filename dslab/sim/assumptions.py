@@ -7,6 +7,7 @@ from typing import NamedTuple, TypeVar
 
 from .system import System
 from .trace import Event, Trace
+from .verbs import VERB_OF_EVENT, AssumptionName
 
 Marked = TypeVar("Marked")
 
@@ -63,17 +64,19 @@ def under_a_third(trace: Trace, faults: list[Event]) -> bool:
     return 3 * len({fault.node for fault in faults} & set(trace.servers)) < len(trace.servers)
 
 
-CONNECTED = Assumption("the running servers can reach each other", ("partition", "cut"))
-RELIABLE = Assumption("no message is lost", ("partition", "cut", "drop", "link"), _links_leave("loss"))
-TIMELY = Assumption("a running server replies in time",
-                    ("pause", "delay", "delay_next", "hold", "link", "timeout", "skew"), _links_leave("latency"))
-FIFO = Assumption("each link delivers messages in order", ("delay", "delay_next", "hold", "deliver_now", "link"),
-                  _order_is_kept)
-ONCE = Assumption("no message arrives twice", ("duplicate", "link"), _links_leave("duplicate"))
-NO_CRASH = Assumption("no server crashes or leaves", ("crash", "leave"))
-CRASH_STOP = Assumption("a server that has stopped never returns", ("restart", "join"), _nobody_returns)
-STABLE_STORAGE = Assumption("no server loses what it has saved", ("lose_disk", "restart", "join"), _disks_are_kept)
-HONEST = Assumption("no server is Byzantine", ("turn_traitor",))
+def _breaking(name: AssumptionName) -> tuple[str, ...]:
+    return tuple(kind for kind, verb in VERB_OF_EVENT.items() if name in verb.breaks)
+
+
+CONNECTED = Assumption("the running servers can reach each other", _breaking("CONNECTED"))
+RELIABLE = Assumption("no message is lost", _breaking("RELIABLE"), _links_leave("loss"))
+TIMELY = Assumption("a running server replies in time", _breaking("TIMELY"), _links_leave("latency"))
+FIFO = Assumption("each link delivers messages in order", _breaking("FIFO"), _order_is_kept)
+ONCE = Assumption("no message arrives twice", _breaking("ONCE"), _links_leave("duplicate"))
+NO_CRASH = Assumption("no server crashes or leaves", _breaking("NO_CRASH"))
+CRASH_STOP = Assumption("a server that has stopped never returns", _breaking("CRASH_STOP"), _nobody_returns)
+STABLE_STORAGE = Assumption("no server loses what it has saved", _breaking("STABLE_STORAGE"), _disks_are_kept)
+HONEST = Assumption("no server is Byzantine", _breaking("HONEST"))
 
 
 def assumes(*assumptions: Assumption) -> Callable[[Marked], Marked]:

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from dslab.sim.verbs import VERB_OF_EVENT
+
 from .scene import Reading
 from .words import Said
 
 FRAMES, FRAMES_OF_MANY, MANY = 6, 4, 9      # a picture of many servers has many marks, so there are fewer
 OTHERS = frozenset({"invoke", "complete", "deliver", "timer"})
-BREAKS = frozenset({"crash", "partition", "pause", "lose_disk", "turn_traitor", "drop"})
+BREAKS = frozenset(kind for kind, verb in VERB_OF_EVENT.items() if verb.shown.weight == "key")
 MENDS = frozenset({"restart", "resume", "heal", "mend", "link"})
 
 

@@ -7,6 +7,7 @@ from typing import Any
 from dslab.sim import Event
 from dslab.sim.schedule import to_us
 from dslab.sim.topology import covers
+from dslab.sim.verbs import VERB_OF_EVENT
 
 from .scene import Reading, Scene, first_scene, ignored
 
@@ -17,8 +18,7 @@ DONE = ("committed", "executed")              # states of a slot
 # All attributes whose change matters here.
 SURVEYED = frozenset({"role", "ballot", "epoch", "commit_index", "slots", "lookups", *DECIDED})
 ROUTINE = frozenset({"request", "deliver", "timer", "write"})
-MOMENTS = ("join", "leave", "lose_disk", "skew", "timeout", "load_dice", "hold", "delay", "duplicate", "deliver_now",
-           "delay_next")
+MOMENTS = frozenset(kind for kind, verb in VERB_OF_EVENT.items() if verb.shown.moment)
 
 
 def survey(reading: Reading) -> dict[str, Any]:

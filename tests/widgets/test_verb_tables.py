@@ -1,18 +1,23 @@
-"""What Python and the browser know about waiting verbs comes from VERB_TABLE."""
+"""What Python and the browser know about verbs comes from VERB_TABLE."""
 
 from __future__ import annotations
 
 import json
 import subprocess
 from pathlib import Path
+from typing import get_args
 
 import pytest
 
-from dslab import Lab
+from dslab import Lab, at, simulate
 from dslab.check.assumptions import PLANNED
 from dslab.protocols import raft
+from dslab.sim import assumptions
 from dslab.sim.plans import PLANS
-from dslab.sim.verbs import VERB_TABLE
+from dslab.sim.verbs import NODE_VERBS, VERB_TABLE, AssumptionName, Shown
+from dslab.view.lanes.phrases import node_fault
+from dslab.view.narrate import narrate
+from dslab.view.scene import read
 
 STATIC = Path(__file__).parents[2] / "dslab/widgets/static"
 SCRIPT = f"""
@@ -65,3 +70,28 @@ def test_menus_take_back_waiting_verbs(case: str) -> None:
     }
     printed = subprocess.check_output(["node", "--input-type=module", "-e", SCRIPT], input=json.dumps(given), text=True)
     assert set(json.loads(printed)) == {"Let it arrive", "On time", "Only once", "Take away"}
+
+
+@pytest.mark.needs("node")
+def test_the_browser_words_a_new_fault_from_the_table() -> None:
+    spec = {"verb_table": {"wobble": Lab(raft.cluster(3), until=1).spec["verb_table"]["skew"]}}
+    script = f"""
+        import {{ eventWords }} from {json.dumps((STATIC / "panels/events.js").as_uri())};
+        const trace = {{ spec: {json.dumps(spec)}, says: () => null, message: () => null, kind: () => "wobble",
+          node: () => "n2", detail: () => ({{ offset: 5, rate: 2 }}) }};
+        console.log(eventWords(trace, 0));
+    """
+    printed = subprocess.check_output(["node", "--input-type=module", "-e", script], text=True)
+    assert printed.strip() == "n2's clock is off by 5 ms and runs at 2 times the true speed"
+
+
+def test_a_fault_without_words_for_the_views_gets_its_own_sentences(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(NODE_VERBS, "pause", VERB_TABLE["pause"]._replace(shown=Shown()))
+    reading = read(simulate(raft.cluster(3), seed=1, schedule=[at(10, "pause", node="n2")], until=20))
+    [event] = [event for event in reading.events if event.kind == "pause"]
+    assert narrate(reading)[event.id] == ("n2 is paused", "")
+    assert node_fault(event) == ("is paused", "was paused")
+
+
+def test_every_assumption_that_a_verb_can_name_exists_and_is_broken_by_one() -> None:
+    assert all(getattr(assumptions, name).verbs for name in get_args(AssumptionName))

@@ -7,6 +7,7 @@ from typing import Any
 
 from dslab.sim import System
 from dslab.sim.schedule import Action, call, literal
+from dslab.sim.verbs import VERB_TABLE
 from dslab.sim.wording import listed
 
 FAULTS = {
@@ -28,17 +29,6 @@ FAULTS = {
 # An asynchronous system with fixed members, whose nodes follow their code and keep what they have saved.
 CRASH_RECOVERY = frozenset(FAULTS) - {"join", "lose_disk", "lie"}
 
-# An action is judged by its effect. Repairs and requests are not faults, and any other verb is its own kind of fault.
-_FAULTS_OF_VERB = {
-    **dict.fromkeys(("heal", "mend", "resume", "release", "turn_loyal", "request"), ()),
-    **dict.fromkeys(("link", "turn_traitor"), ()),  # only their options say what they do
-    **dict.fromkeys(("crash", "crash_after", "leave"), ("crash",)),
-    **dict.fromkeys(("partition", "cut", "drop", "drop_next"), ("loss",)),
-    **dict.fromkeys(("delay", "hold", "deliver"), ("delay", "reorder")),  # even on a FIFO link
-    "delay_next": ("delay",),
-    "duplicate_next": ("duplicate",),
-}
-
 
 def allowed_faults(allowed: str | Iterable[str]) -> frozenset[str]:
     """Returns the kinds of fault in a model, or raises ValueError if the exercise's author has misspelt one."""
@@ -52,7 +42,8 @@ def allowed_faults(allowed: str | Iterable[str]) -> frozenset[str]:
 def faults_of(action: Action, earlier: Sequence[Action], system: System) -> set[str]:
     """Returns the kinds of fault that a checked action causes after the earlier ones."""
     verb, node, behaviour = action["do"], action.get("node"), action.get("behaviour")
-    faults = set(_FAULTS_OF_VERB.get(verb, [verb]))
+    counts_as = VERB_TABLE[verb].counts_as
+    faults = {verb} if counts_as is None else set(counts_as)
     if "crash" in faults and node in system.clients:
         return {"client_crash"}
     rejoins = verb == "join" and any(other["do"] == "leave" and other["node"] == node for other in earlier)

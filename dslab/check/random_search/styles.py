@@ -9,10 +9,11 @@ from typing import Any
 
 from dslab.check.random_faults import random_schedule
 from dslab.sim import Simulation
+from dslab.sim.verbs import DRAWN
 
 from .nemesis import LINK_FAULTS, Nemesis
 
-FAULTS = ("crash", "reboot", "pause", "partition", "timeout", "skew", "join", "leave", *LINK_FAULTS)
+FAULTS = ("crash", "reboot", "pause", "partition", "timeout", *DRAWN, "join", "leave", *LINK_FAULTS)
 MOST_STEPS = 100  # faults or phases of a run, so that a quick network does not make long schedules
 
 

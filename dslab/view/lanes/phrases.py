@@ -6,10 +6,11 @@ from itertools import islice
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
+from dslab.sim.verbs import NODE_VERBS
 from dslab.view.captions import Wording, fill_in
 from dslab.view.gloss import type_in_words
 from dslab.view.scene import Scene
-from dslab.view.sentences.faults import link_changes
+from dslab.view.sentences.faults import filled, link_changes
 from dslab.view.words import in_words, shorten
 
 from .text import one_line
@@ -18,18 +19,6 @@ LONGEST_VALUE = 24  # characters
 MOST_ITEMS = 4
 ENVELOPE = ("msg_id", "in_reply_to")  # of the messages of programs
 SELF_EXPLAINING = ("state", "role", "phase", "status", "logged")
-
-# What a lane says at the event, and what is said of the node afterwards.
-NODE_FAULTS = {
-    "crash": ("crashes", "crashed"),
-    "restart": ("restarts", "restarted"),
-    "pause": ("pauses", "paused"),
-    "resume": ("resumes", "resumed"),
-    "join": ("joins", "joined"),
-    "leave": ("leaves", "left"),
-    "lose_disk": ("loses its disk", "lost its disk"),
-    "turn_loyal": ("no longer Byzantine", "was Byzantine"),
-}
 BEHAVIOURS = {"silent": "silent", "delay": "slow", "corrupt": "lies", "equivocate": "lies"}
 
 
@@ -88,7 +77,7 @@ def message_phrase(record: MessageRecord, wording: Wording, has_log: bool = Fals
 
 
 def node_fault(event: Event) -> tuple[str, str]:
-    """Returns the words for a fault of a node, as in NODE_FAULTS; two empty texts for any other event."""
+    """Returns the words for a fault of a node, as in `Shown.lane`; two empty texts for any other event."""
     detail = event.detail if isinstance(event.detail, dict) else {}
     if event.kind == "crash" and detail.get("unsent"):
         unsent = ", ".join(dict.fromkeys(detail["unsent"]))
@@ -105,7 +94,10 @@ def node_fault(event: Event) -> tuple[str, str]:
         rate = f" ×{detail['rate']:g}" if detail["rate"] != 1 else ""
         words = f"clock{offset + rate or ' corrected'}"
         return words, words
-    return NODE_FAULTS.get(event.kind, ("", ""))
+    if verb := NODE_VERBS.get(event.kind):
+        now, afterwards = verb.shown.lane or (verb.happens, verb.happened or verb.happens)
+        return filled(now.removeprefix("{node} "), event), filled(afterwards.removeprefix("{node} "), event)
+    return "", ""
 
 
 def partition_sides(scene: Scene) -> list[list[str]]:

@@ -8,6 +8,7 @@ from typing import Any
 
 from dslab.sim import Event
 from dslab.sim.topology import link_words
+from dslab.sim.verbs import NODE_VERBS
 from dslab.sim.wording import listed
 
 from ..gloss import short_name
@@ -45,6 +46,17 @@ def tell_action(event: Event, scene: Scene, reading: Reading) -> Said | None:
         return say(headline, f"{why if why.split()[0] in scene.nodes else why[0].upper() + why[1:]}.")
     tell = TELL.get(event.kind)
     return tell(event, scene, reading) if tell else None
+
+
+def filled(text: str, event: Event) -> str:
+    """Fills in a text from the table of verbs with the node and the details of an event."""
+    return text.format_map({"node": event.node, **(event.detail or {})})
+
+
+def _from_table(event: Event, scene: Scene, reading: Reading) -> Said:
+    verb = NODE_VERBS[event.kind]
+    headline, reason = verb.shown.caption or (verb.happens, "")
+    return say(filled(headline, event), filled(reason, event))
 
 
 def uses_majorities(scene: Scene) -> bool:
@@ -138,10 +150,6 @@ def _leave(event: Event, scene: Scene, reading: Reading) -> Said:
     return say(f"{event.node} leaves", "Unlike a server that crashes, it can send its last messages first.")
 
 
-def _pause(event: Event, scene: Scene, reading: Reading) -> Said:
-    return say(f"{event.node} pauses", "Messages to it have to wait. To the others, this looks like a crash.")
-
-
 def _resume(event: Event, scene: Scene, reading: Reading) -> Said:
     node = scene.nodes[event.node or ""]
     if node.leads and any(other.era > node.era for other in scene.leaders()):
@@ -202,10 +210,6 @@ def _load_dice(event: Event, scene: Scene, reading: Reading) -> Said:
         (f"{event.node}'s next random choices are {outcomes}", f"{event.node}'s next random choices are fixed"),
         "The schedule fixes these outcomes. Later choices are random again.",
     )
-
-
-def _turn_loyal(event: Event, scene: Scene, reading: Reading) -> Said:
-    return say(f"{event.node} is no longer faulty", "It follows its code again, but its earlier lies may still arrive.")
 
 
 def _partition(event: Event, scene: Scene, reading: Reading) -> Said:
@@ -430,17 +434,16 @@ def _doubt(server: NodeScene, scene: Scene) -> str | None:
 Tell = Callable[[Event, Scene, Reading], Said | None]
 
 TELL: dict[str, Tell] = {
+    **{name: _from_table for name, verb in NODE_VERBS.items() if verb.shown.caption != ("", "")},
     "crash": _crash,
     "restart": _restart,
     "join": _join,
     "leave": _leave,
-    "pause": _pause,
     "resume": _resume,
     "lose_disk": _lose_disk,
     "skew": _skew,
     "load_dice": _load_dice,
     "turn_traitor": _turn_traitor,
-    "turn_loyal": _turn_loyal,
     "partition": _partition,
     "heal": _heal,
     "cut": _cut,

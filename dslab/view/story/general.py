@@ -6,6 +6,7 @@ import re
 
 from dslab.sim import Event, MessageRecord
 from dslab.sim.topology import link_words
+from dslab.sim.verbs import VERB_OF_EVENT
 from dslab.sim.wording import listed
 
 from ..captions import Wording
@@ -18,20 +19,10 @@ from ..words import HEADLINE, Said, as_written, fit, number_word, say
 GENERAL, STEP = "(general)", "(step)"  # kinds that `Chapters` rations by rules of its own
 ON_MESSAGES = frozenset({"hold", "release", "delay", "duplicate", "deliver_now", "delay_next"})
 FAULTS = frozenset(TELL) - ON_MESSAGES - {"request", "invoke", "drop"}  # and their repairs
-MINOR = frozenset({"link", "load_dice"})
+MINOR = frozenset(kind for kind, verb in VERB_OF_EVENT.items() if verb.shown.weight == "minor")
 SET_UP_US = 1_000  # faults until then set the stage, and play does not linger at them
 MOST_CAPTIONS = 5  # in a chapter, for one kind of step
-PLURALS = {
-    "crash": "crash",
-    "restart": "restart",
-    "pause": "pause",
-    "resume": "resume",
-    "join": "start joining",
-    "leave": "leave",
-    "lose_disk": "lose their disks",
-    "turn_loyal": "are no longer faulty",
-    "load_dice": "get fixed random choices",
-}
+PLURALS = {kind: verb.shown.together for kind, verb in VERB_OF_EVENT.items() if verb.shown.together}
 
 
 def is_intervention(event: Event) -> bool:

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from dslab.sim import Event, MessageRecord
 from dslab.sim.topology import covers
+from dslab.sim.verbs import NODE_VERBS, resets
 from dslab.sim.wording import listed
 
 from ..gloss import short_name
-from ..sentences.faults import stopped_servers
+from ..scene import STATUS, ignored
+from ..sentences.faults import filled, stopped_servers
 from ..sentences.teller import Facts
 from .general import links_named
 
@@ -23,6 +25,7 @@ class Faults:
         self._links: dict[str, set[tuple[str, str]]] = {"loss": set(), "duplicate": set(), "latency": set()}
         self.on_links: list[str] = []
         self._clocks: dict[str, str] = {}  # what is wrong with each
+        self._others: dict[tuple[str, str | None], str] = {}  # by the verb that ends the fault, and the node
 
     def follow(self, event: Event) -> tuple[str, ...]:
         """Takes a fault or a repair, and returns the sentences that hold after it."""
@@ -32,6 +35,10 @@ class Faults:
             offset = event.detail["offset"]
             error = f"{abs(offset):.10g} ms {'ahead' if offset > 0 else 'behind'}" if offset else ""
             self._clocks[str(event.node)] = error if event.detail["rate"] == 1 else "wrong"
+        elif event.kind in NODE_VERBS and event.kind not in STATUS and not ignored(event):
+            self._others.pop((event.kind, event.node), None)
+            if (lasts := NODE_VERBS[event.kind].lasts) and not resets(event.kind, event.detail or {}):
+                self._others[lasts.ended_by, event.node] = f"{filled(lasts.words, event)}."
         scene, sentences = self._scene, []
         if stopped := stopped_servers(scene):
             starts_with_name = stopped.split()[0].rstrip(",") in scene.nodes
@@ -52,7 +59,7 @@ class Faults:
             elif links:
                 self.on_links.append(f"{links_named(links) if len(links) <= 6 else 'Several links'} {several}.")
         clocks = [f"{node}'s clock is {error}." for node, error in self._clocks.items() if error]
-        return *sentences, *self.on_links, *clocks
+        return *sentences, *self.on_links, *clocks, *self._others.values()
 
     def _set_links(self, event: Event) -> None:
         ends = event.detail["source"], event.detail["target"]

@@ -62,7 +62,13 @@ export function eventWords(trace, i) {
     const reason = kind === "drop" && typeof detail === "string" ? ` (${detail})` : "";
     return `${messageWords(trace, k)} from ${trace.messages.from(k)} to ${trace.messages.to(k)} ${MESSAGE_WORDS[kind]}${reason}`;
   }
-  return EVENT_WORDS[kind]?.(trace.node(i), detail) ?? [trace.node(i), kind].filter(Boolean).join(" ");
+  const node = trace.node(i);
+  return EVENT_WORDS[kind]?.(node, detail) ?? tableWords(trace.spec, kind, { node, ...detail }) ?? [node, kind].filter(Boolean).join(" ");
+}
+
+/** The sentence that `VERB_TABLE` in sim/verbs.py has for a fault of a node, filled in. */
+function tableWords(spec, kind, given) {
+  return spec?.verb_table?.[kind]?.happens?.replace(/\{(\w+)[^}]*\}/g, (_, name) => String(given[name]));
 }
 
 /** Ids of the events that pass a filter {node, kind, text, among}; `among` is a Set of ids or null. */
