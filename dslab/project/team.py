@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import re
 import tomllib
 from collections.abc import Iterator, Mapping, Sequence
@@ -108,9 +107,11 @@ def design_of(folder: Place) -> tuple[str, tuple[str, ...]]:
     try:
         return _lines(data.decode("utf-8-sig")), ()
     except UnicodeDecodeError:
-        encoding = "utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "cp1252"
-        return (_lines(data.decode(encoding, "replace")),
-                ("design.md is not UTF-8 text, so some characters may look odd.",))
+        import ftfy  # only here, because *Hand in* reads this file in a student's Python, which may lack it
+    try:
+        return _lines(ftfy.guess_bytes(data)[0]), ("design.md is not UTF-8 text, so some characters may look odd.",)
+    except UnicodeDecodeError:
+        return "", ("The written half was not read: design.md is not a text file; save it as UTF-8 text.",)
 
 
 def _chosen(form: dict[str, Any], field: str, choices: Sequence[Any]) -> Any:

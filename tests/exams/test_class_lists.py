@@ -68,9 +68,11 @@ def test_lists_as_people_write_them(tmp_path, text, names, says):
     ((LISTS / "empty.csv").read_bytes(), "does not list any students"), ("Ek;Anna\nLi;Ben\n", "in either order"),
     ("Anna Ek, Ben Li, Cleo Ng\n", "no column identifies"), ("Name,Name\nEk,Anna\n", "either column 1 or column 2"),
     ("Numero,Kuka\n41200,Anna Ek\n41201,Ben Li\n", "row 1 could be either a student or a row of unrecognised headings"),
-    ("Name,Email\nAnna\0,anna@uni.example\n\n", "not a CSV file"),
+    ("Name,Email\nAnna\0,anna@uni.example\n\n", "not a plain text file"),
+    ("Name\nAnna Ek\n".encode("utf-16-le"), "not a plain text file"),
+    ("Name\nAnna Ek\n".encode("utf-16")[:-1], "not a plain text file"),
     ("Name\nИван Петров\n".encode("cp1251"), "would be garbled"),
-    ("".join(f"s{number}\n" for number in range(2 * MOST)), "more than 5,020 rows")], ids=range(8))
+    ("".join(f"s{number}\n" for number in range(2 * MOST)), "more than 5,020 rows")], ids=range(10))
 def test_lists_that_are_not_clear_are_refused(tmp_path, text, says):
     with pytest.raises(GradebookError, match=says):
         read(tmp_path, text)

@@ -218,7 +218,7 @@ def test_marks_that_cannot_be_meant(marks, says):
         (lambda f: (f / "results.json").write_text("[" * 100_000), "this file does not contain valid grading results"),
         (lambda f: (f / "results.json").write_text('{"hand_ins": [{"name": 1, "points": 2}]}'),
          "not contain valid grading results"),
-        (lambda f: (f / "book.csv").write_bytes(b"PK\x03\x04 as a workbook begins"), "not a CSV file"),
+        (lambda f: (f / "book.csv").write_bytes(b"PK\x03\x04 as a workbook begins"), "not a plain text file"),
         (lambda f: (f / "book.csv").unlink(), "cannot be read"),
         (lambda f: (f / "filled.csv").mkdir(), "cannot be written (it is a folder)"),
     ],

@@ -165,7 +165,7 @@ def excel_workbook(*sheets):
     excel_workbook(("hidden", "anna", 1), ("visible",), ("visible", "anna", 2.5)),
     b'anna@uni.example,"2,5"\rBen Li,\r', b"sep=;\r\nEk, Anna;2,5\r\n;\r\n", b"Marks\n\nName,Punkte\nANNA, 2.5 \n",
     "Name\tPoints\r\nAnna Ek\t2,5\tsch\u00f6n\r\n".encode("utf-16"), "anna;2,5;sch\u00f6n".encode("cp1252"),
-    "anna\t2.5".encode("utf-16-be"), b'\xef\xbb\xbf"anna","2.5","good; short"', workbook(),
+    "\ufeffanna\t2.5".encode("utf-16-be"), b'\xef\xbb\xbf"anna","2.5","good; short"', workbook(),
     b"Mark,Name,Student ID\n2.5,Anna Ek,1001\n", b'student;points;answer\nanna;2,5;"a,1\nb,2\nc,3\nd,4"\n'],
     ids=range(13))
 def test_marks_as_spreadsheets_save_them(complete, data):

@@ -80,6 +80,16 @@ def test_the_written_half_may_be_long_and_in_another_encoding(tmp_path, encoding
     assert team.design == text and len(team.notes) == (encoding != "utf-8")
 
 
+def test_a_student_needs_no_ftfy_for_a_written_half_in_utf_8(tmp_path, monkeypatch):
+    monkeypatch.setitem(sys.modules, "ftfy", None)
+    assert read_team(write(tmp_path, FILES | {"design.md": "Größe".encode()})).design == "Größe"
+
+
+def test_a_written_half_that_is_no_text_does_not_stop_the_judging(tmp_path):
+    team = read_team(write(tmp_path, FILES | {"design.md": b"\xff\xfe\0"}))
+    assert team.design == "" and "not a text file" in team.notes[0]
+
+
 @pytest.mark.skipif(sys.platform != "linux", reason="a class is judged on Linux")
 @pytest.mark.parametrize(("limit", "value", "said"), [("TEAM_SECONDS", 0, "0 s"), ("TEAM_MEMORY", -10**12, "MB")])
 def test_a_team_has_only_so_much_time_and_memory(monkeypatch, limit, value, said):

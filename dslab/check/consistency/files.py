@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import io
+import json
 import os
 import zlib
 from pathlib import Path
@@ -13,7 +14,6 @@ from dslab.limits import HISTORY_BYTES, MB
 from .history import HistoryError
 
 NAMES = ("history.edn", "history.jsonl", "history.json", "history.txt", "jepsen.log")     # the plainest first
-MARKS = ((b"\xff\xfe\x00\x00", "utf-32"), (b"\xff\xfe", "utf-16"), (b"\xfe\xff", "utf-16"))
 
 
 def text_of(path: Path) -> str:
@@ -30,9 +30,7 @@ def text_of(path: Path) -> str:
                 data = _at_most(unpacked)
         except (EOFError, OSError, zlib.error) as error:
             raise HistoryError(f"it cannot be read: the compressed file is damaged ({error})") from None
-    coding = next((name for mark, name in MARKS if data.startswith(mark)), "utf-8-sig")
-    if coding == "utf-8-sig" and 0 in data[:2]:           # no mark, and every other byte is 0
-        coding = "utf-16-be" if data[0] == 0 else "utf-16-le"
+    coding = json.detect_encoding(data)  # `check` runs with nothing installed
     try:
         text = data.decode(coding)
     except UnicodeDecodeError as error:

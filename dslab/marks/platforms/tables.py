@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import csv
 import io
 import json
@@ -25,7 +24,6 @@ _SAMPLE = 200  # rows, by which the delimiter is chosen
 # How the letters of other code pages look in Windows-1252.
 _GARBLED = re.compile(r"[^\0-\x7f]{4}|[a-z][À-ÖØ-ÞŠŒŽŸ]|[a-z][\x80-\x9f‘‡ˆ‰¢-¬¯³¶¸¹¼-¾]\w|[a-z]‘|\b[A-Z][ŸŽ³][a-z]")
 _WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods begin, and how .xls does
-_MARKS = ((codecs.BOM_UTF32_LE, "utf-32-le"), (codecs.BOM_UTF16_LE, "utf-16-le"), (codecs.BOM_UTF16_BE, "utf-16-be"))
 
 Rows = list[list[str]]
 
@@ -155,19 +153,18 @@ def is_workbook(data: bytes) -> bool:
 
 
 def text_in(data: bytes, name: str) -> tuple[str, str]:
-    """A file's text and an encoding that gives its bytes again, even if it is not the one that was meant.
+    """A file's text, and an encoding in which to write it back.
 
     Raises:
         GradebookError: it is no text.
     """
-    marked = [encoding for mark, encoding in _MARKS if data.startswith(mark)]
-    unmarked = ["utf-16-be" if data[:1] == b"\0" else "utf-16-le"] if b"\0" in data else ["utf-8", "cp1252", "latin-1"]
-    stray = not marked and 0 < 20 * data.count(b"\0") < len(data)  # too few for UTF-16
-    for encoding in [] if stray or is_workbook(data) else marked or unmarked:
-        with suppress(UnicodeDecodeError):
-            if "\0" not in (text := data.decode(encoding)):
-                return text, encoding
-    raise GradebookError(f"{name}: this is not a CSV file; export or save it as CSV")
+    import ftfy  # here, because students load this module too, and their Python may lack it
+
+    with suppress(UnicodeDecodeError):
+        text, encoding = ftfy.guess_bytes(data)
+        if "\0" not in text and not is_workbook(data):
+            return text, encoding
+    raise GradebookError(f'{name}: this is not a plain text file; save it as UTF-8 text, or a table as "CSV UTF-8"')
 
 
 def _about_somebody(rows: Rows) -> int:

@@ -10,6 +10,7 @@ import re
 import tarfile
 import zipfile
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import IO
 
 from dslab.commands.course.selection.pdf_text import pdf_text
@@ -80,8 +81,11 @@ def _decoded(data: bytes) -> bytes:
         return b""
     if data.startswith(b"%PDF"):
         data = pdf_text(data)
-    elif data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        data = data.decode("utf-16", "replace").encode()
+    else:
+        import ftfy
+
+        with suppress(UnicodeDecodeError):  # what is no text is searched as it is
+            data = ftfy.guess_bytes(data)[0].encode(errors="replace")
     return data.removeprefix(codecs.BOM_UTF8).replace(b"\0", b"")
 
 
