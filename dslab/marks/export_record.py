@@ -33,6 +33,7 @@ from dslab.marks.holds.value import Excused, Final, Held
 from dslab.marks.identity.history import History
 from dslab.marks.lateness import Deadline
 from dslab.marks.manual_marks import is_begun
+from dslab.marks.old_records import upgraded_export
 from dslab.marks.overrides import grounds
 from dslab.marks.platforms.headings import cell_of, key, number_of
 from dslab.marks.platforms.origins import origins
@@ -129,7 +130,7 @@ class Export:
         self.is_weekly = bool(self.last.get("weekly"))
 
     def _load(self) -> None:
-        last = json.loads((self.folder / FILE).read_text("utf-8"))
+        last = upgraded_export(json.loads((self.folder / FILE).read_text("utf-8")))
         self.rules = Kept(**deepcopy(last["rules"]))
         if not self.rules.due:
             self.rules.late_penalty = None
@@ -142,17 +143,12 @@ class Export:
         texts += [self.flags.options(), last.get("semester", "")]
         _ = "".join([last["column"], *self.rules.strike, *texts, self.rules.options(), *map(_shown, last["students"])])
         _ = self.rules.deadline(), self.flags.deadline()
-        for time in filter(None, [*last["times"].values(), *last.get("granted", {}).values()]):
+        for time in filter(None, [*last["times"].values(), *last["granted"].values()]):
             datetime.fromisoformat(time)
         if last["schema"] > SCHEMA:
             raise ValueError
         self.history = History(last)
         self.last = last
-
-    @property
-    def may_hide_deleted_rules(self) -> bool:
-        """Whether an earlier version's `week` wrote the record, which mixed the file's rules with those by flag."""
-        return "weekly" not in self.last and self.last.get("filled") in ("gradebook.csv", "export/filled.csv")
 
     def is_superseded(self, worksheet: Path) -> bool:
         """Whether the last export was given another worksheet, and the semester file's has not changed since."""
@@ -330,7 +326,7 @@ class Export:
             results = results or json.loads((self.folder / "results.json").read_text("utf-8"))["hand_ins"]
             settled.doubts.raise_doubt("edited", self._affected(table, settled, results), note)
         if self.last and self.rules.options() == Kept(**self.last["rules"]).options():  # so nothing has been restored
-            for student in (student for student in self.last["students"] if "lost" in student.get("held", ())):
+            for student in (student for student in self.last["students"] if "lost" in student["held"]):
                 rows = settled.roster.find(student[part] for part in _KNOWN_BY)
                 settled.doubts.raise_doubt("lost", _without_total(settled, rows))
         # A total or a bonus may be older than a new hand-in, a repaired check or a struck-out one.
@@ -367,7 +363,7 @@ class Export:
         now = dict(zip(settled.roster.students, _students(settled), strict=True))
         is_narrowed = "semester" in self.last and self.last.get("max_points") != settled.most
         for (row, student), last in zip(now.items(), self.last["students"], strict=False):
-            for kind in last.get("held", ()):
+            for kind in last["held"]:
                 if kind not in _ENDED_BY_GRADING:
                     settled.doubts.raise_doubt(kind if kind in KINDS else "replayed", [row])
             lacks_decision = ({*last.get("remarks", ())} - {*student["remarks"]}

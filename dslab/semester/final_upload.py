@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -10,6 +9,7 @@ from pathlib import Path
 
 from dslab.marks.gradebook_column import Book
 from dslab.marks.holds.doubts import Doubt, Doubts
+from dslab.marks.old_records import cells_from_last_run
 from dslab.marks.platforms.columns import is_moodles_gradebook
 from dslab.marks.uploads.comparison import ACCEPTED, Comparison, Rulings
 from dslab.marks.uploads.download import Download, mark_in
@@ -72,12 +72,9 @@ class FinalUpload:
     def _open(self, download: Download, rulings: Rulings) -> Comparison:
         count = len(self.comparisons)
         uploads = Uploads(self.folder, self.course.people, LAST_RUN, RECORDS[count])
-        if uploads.is_new:  # an earlier version left only its last marks, each as "total, grade, result"
+        if uploads.is_new:
             with suppress(OSError, ValueError, LookupError, TypeError, AttributeError, RecursionError):
-                last = json.loads((self.folder / LAST_RUN).read_text("utf-8"))
-                final = [entry for entry in last if "provisional" not in entry["mark"]]
-                marks = [(entry["student"], entry["mark"].split(", ")[count]) for entry in final]
-                uploads.restore([Cell(student, pending=[mark_in(mark)]) for student, mark in marks])
+                uploads.restore([Cell(**cell) for cell in cells_from_last_run(self.folder / LAST_RUN, count)])
         uploads.read([], download)
         assert download.place is not None
         self.comparisons[download.place] = comparison = Comparison(uploads, rulings)

@@ -65,7 +65,7 @@ def join_rules(source: Source, export: Export) -> list[Doubt]:
         setattr(rules, name, value)
     if not rules.due and (source.late_penalty or source.grace or "extensions" in section):
         raise section.error("`late_penalty`, `grace` and `extensions` require a `due` date; add one")
-    if export.may_hide_deleted_rules:
+    if export.last.get("may_hide_deleted_rules"):
         doubts += _perhaps_deleted(source, export)
     rules.strike = list({key(question): question for question in (*rules.strike, *section.texts("strike"))}.values())
     for tables, name in ((rules.marks, "marks"), (rules.extensions, "extensions")):

@@ -107,7 +107,7 @@ def outdated_work(plan: Plan, course: Class, spending: Spending, current: Path) 
             for place, row in course.same(dict(enumerate(people))).items()
             if row in penalties
             if (round(penalties[row], 2), row in spending.held[folder])
-            != (exported[place].get("late_penalty", 0), "late-days" in exported[place].get("held", ()))
+            != (exported[place].get("late_penalty", 0), "late-days" in exported[place]["held"])
         ]
         if changed:
             work, source = plan.folders[folder][0]

@@ -11,20 +11,17 @@ import hashlib
 import json
 import time
 from collections.abc import Iterable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.marks.export_record import FILE, Export
-from dslab.marks.gradebook_column import Book
+from dslab.marks.old_records import upgraded_uploads, uploads_from_export
 from dslab.marks.platforms.columns import maximum_of, platform_of
-from dslab.marks.platforms.headings import cell_of, number_of
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Roster
-from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
-from dslab.marks.text import points_text
-from dslab.marks.uploads.download import EXCUSED, Download, Newest, is_same_mark, mark_in
+from dslab.marks.platforms.tables import GradebookError, read_bytes
+from dslab.marks.uploads.download import EXCUSED, Download, Newest, is_same_mark
 from dslab.outputs import Output, is_same
 
 RECORD = "export/platform.json"
@@ -164,7 +161,7 @@ class Uploads:
         self.accepted_before: dict[int, float] = {}
         self._unlisted: list[Cell] = []  # they may be back in the next download
         try:
-            self._load(json.loads((folder / record).read_text("utf-8")))
+            self._load(upgraded_uploads(json.loads((folder / record).read_text("utf-8"))))
         except (FileNotFoundError, NotADirectoryError):
             pass
         except (OSError, ValueError, KeyError, TypeError, AttributeError, RecursionError):
@@ -177,8 +174,7 @@ class Uploads:
         self.most, self.downloaded = record["most"] and float(record["most"]), float(record["downloaded"])
         self.platform, self._heading = record["platform"], str(record["heading"])
         self._read = [[str(name), digest] for name, digest in record["read"]]
-        # An earlier edition did not note when a mark was typed, so its 0 may be the platform's for missing work.
-        cells = [Cell(**{"is_early": cell["shown"] == "0", **cell}) for cell in record["cells"]]
+        cells = [Cell(**cell) for cell in record["cells"]]
         for cell in cells:
             "".join([*cell.student, cell.shown, *cell.pending, cell.graded_at, cell.hand_in, cell.ours])  # all is text
         self.restore(cells)
@@ -273,32 +269,10 @@ def uploads_of(export: Export, roster: Roster) -> Uploads:
     """Return the record of a folder of reports."""
     uploads = Uploads(export.folder, roster, FILE)
     if uploads.is_new and export.last:
-        uploads.restore(_cells_of_last_export(export, uploads))
+        uploads.platform, cells = uploads_from_export(export.folder, export.last)
+        uploads.restore([Cell(**cell) for cell in cells])
     for student in export.last.get("students", ()):
         if ACCEPTED in student.get("remarks", ()):
             rows = roster.find(filter(None, (student[part] for part in ("mail", "login", "id", "name"))))
             uploads.accepted_before |= dict.fromkeys(rows, student["points"])
     return uploads
-
-
-def _cells_of_last_export(export: Export, uploads: Uploads) -> list[Cell]:
-    """Return what is known if an edition without a record has exported, and tell `uploads` the platform."""
-    last = export.last
-    cells = []
-    for student in last["students"]:
-        points = "" if student.get("points") is None else points_text(student["points"])
-        mark = EXCUSED if student.get("excused") else points
-        person = [student[part] for part in ("id", "login", "mail", "name")]
-        cells.append(Cell(person, pending=[mark] if mark else [], hand_in=student.get("hand_in") or ""))
-    with suppress(GradebookError):
-        book = Book(text_in(read_bytes(export.folder / last["gradebook"]["copy"]), "")[0])
-        uploads.platform = None if "raw_score" in book.roster.headings else platform_of(book.roster)
-        most = book.roster.worksheet.most
-        if (place := book.place_to_fill(last["column"])) is not None:
-            for cell, row in zip(cells, book.roster.students, strict=False):
-                if most and most >= (last.get("max_points") or 0) and (number_of(cell.expected) or 0) > most:
-                    cell.pending = [points_text(most)]
-                cell.shown = mark_in(cell_of(book.rows[row], place))
-                cell.is_typed = cell.shown == EXCUSED or bool(cell.shown and uploads.platform and not cell.pending)
-                cell.is_early = not cell.pending
-    return cells
