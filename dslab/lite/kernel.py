@@ -20,8 +20,9 @@ from IPython.core.getipython import get_ipython
 from IPython.display import clear_output, display
 
 from dslab.sim import watchdog
+from dslab.widgets.magics import register_take_away
 from dslab.widgets.needed import Cell
-from dslab.widgets.shell import cell_errors, register_take_away, watch_cells
+from dslab.widgets.shell import cell_errors, watch_cells
 from dslab.widgets.unreadable_answers import explain_unreadable_answers
 
 from . import browser, recorded

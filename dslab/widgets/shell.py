@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Callable
-from importlib import import_module
 from typing import Any
 
 from dslab.check.grading_mode import is_grading
@@ -62,16 +61,6 @@ def watch_cells() -> None:
         elif hasattr(sys, "last_value") and code.strip() != running.strip():
             is_last = last and last.info.raw_cell.strip() == code.strip()
             cell_errors[number, code] = _error_of(last) if is_last else UNKNOWN_END
-
-
-def register_take_away() -> None:
-    """Teaches the notebook `%%take_away`, whose module is loaded at its first use."""
-    def take_away(line: str, cell: str) -> None:
-        """Saves this cell and your answer as a program in `my-programs`, and prints the commands that run it."""
-        import_module("dslab.widgets.take_away").take_away(shell, line, cell)
-
-    if shell := notebook_shell():
-        shell.register_magic_function(take_away, "cell")
 
 
 def _record_error(result: Any) -> None:
