@@ -10,6 +10,7 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
+import jupytext
 from nbformat import ValidationError
 
 from dslab.authoring.build_titles import with_build_title
@@ -17,7 +18,6 @@ from dslab.authoring.cells import BuildError, Source, SourceCell, raise_together
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import LESSON, OPENING, folder_of, is_workshop, notebook_name
 from dslab.authoring.omissions import without_dead_links, without_unneeded_cells
-from dslab.authoring.percent_format import split_cells
 from dslab.authoring.rules import check_header, mistakes_in
 from dslab.authoring.sections import assemble, match_folders
 from dslab.authoring.settings import read_text
@@ -101,7 +101,7 @@ def _with_exercises(cells: list[SourceCell]) -> tuple[SourceCell, ...]:
 def _parse_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
     refuse_near_headers(path, text)
     try:
-        found = split_cells(text.lstrip())
+        found = jupytext.reads(text.lstrip(), fmt="py:percent").cells
     except ValidationError as error:
         line = next((at for at, line in _headers(text) if _BAD_TAGS.search(line)), 1)
         words = f'the tags are not a list ({error.message}): write tags=["check"]'
