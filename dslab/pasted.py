@@ -14,6 +14,7 @@ _TOKEN = re.compile(
     r"""| '''(?>[^']|'(?!''))*+'* | '[^'\n]*'? | ([^\t\n\r\x20-\x7e])""",
     re.VERBOSE | re.DOTALL,
 )
+_HYPHENS = "\N{HYPHEN}\N{NON-BREAKING HYPHEN}"  # they look like the keyboard's
 
 
 def parse_toml(text: str, parse_float: Callable[[str], Any] = float) -> dict[str, Any]:
@@ -34,44 +35,24 @@ def with_plain_spaces(text: str) -> str:
     return text if text.isascii() else _TOKEN.sub(plain, text)
 
 
-def pasted_hint(text: str, error: Exception) -> str:
-    """Name a curly quote, a dash or the like in the line of a TOML error, in words to append; "" if there is none."""
-    lines = text.split("\n")
-    found = re.search(r"\(at line (\d+)", str(error))
-    number = int(found[1]) if found else len(lines)
-    for token in _TOKEN.finditer(lines[number - 1]):
-        quotes = _suspect_quotes(token[0])
-        for column, character in enumerate(token[0], token.start() + 1):
-            stray = token[1] and with_plain_spaces(character) == character and _is_odd(character)
-            if stray or character in quotes:
-                return _hint(character, number, column)
-    return ""
+def pasted_hint(text: str, error: Exception | str) -> str:
+    """Name the pasted character that has caused an error, and its line, in words to append; "" if there is none.
 
-
-def name_hint(text: str, name: str) -> str:
-    """Name a pasted character inside a name that is quoted in the text, in words to append; "" if there is none."""
-    odd = next((at for at, character in enumerate(name) if _is_odd(character)), None)
-    if odd is None or not (found := re.search(f"(?<=[\"']){re.escape(name)}[\"']", text)):
+    After a syntax error, that is the character at which TOML stopped, or a curly quote before it. After any other
+    error, it is a character that cannot be seen, in a name that both the text and the error quote.
+    """
+    lines = with_plain_spaces(text).split("\n")
+    if isinstance(error, tomllib.TOMLDecodeError):
+        place = re.search(r"at line (\d+), column (\d+)", str(error))
+        line, column = map(int, place.groups()) if place else (len(lines), len(lines[-1]) + 1)
+        before, after = lines[line - 1][:column - 1], lines[line - 1][column - 1:]
+        suspects = [(line, sign) for sign in re.findall(r"^[^\w\t\r -~]", after) + re.findall("[“”]", before)[-1:]]
+    else:
+        suspects = [(line, sign) for line, row in enumerate(lines, 1)
+                    for _, name in re.findall(r"""(["'])(.{1,200}?)\1""", row) if name in str(error)
+                    for sign in name if not sign.isprintable() or sign in _HYPHENS]
+    if not suspects:
         return ""
-    at = found.start() + odd
-    return _hint(name[odd], text.count("\n", 0, at) + 1, at - text.rfind("\n", 0, at))
-
-
-def _suspect_quotes(token: str) -> str:
-    """Return the curly quotes that may have been meant to end a string. A pair inside it is ordinary text."""
-    if token[0] in "\"'" and token[-1] != token[0]:
-        return "\u201c\u201d" if token[0] == '"' else "\u2019"
-    if token[0] == '"' and len(re.findall("[\u201c\u201d\u201e]", token)) % 2:
-        return "\u201c\u201d"
-    return ""
-
-
-def _is_odd(character: str) -> bool:
-    if character.isascii():
-        return not character.isprintable()  # such as U+000B, a word processor's line break
-    return unicodedata.category(character)[0] not in "LMN"
-
-
-def _hint(character: str, line: int, column: int) -> str:
-    called = unicodedata.name(character, "a control character").lower()
-    return f"; line {line}, column {column} contains U+{ord(character):04X} ({called}), so retype the text there"
+    line, sign = suspects[0]
+    called = unicodedata.name(sign, "a control character").lower()
+    return f"; line {line} contains U+{ord(sign):04X} ({called}), so retype the text there"

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from dslab.authoring.cells import BuildError
-from dslab.pasted import name_hint, parse_toml, pasted_hint, with_plain_spaces
+from dslab.pasted import parse_toml, pasted_hint, with_plain_spaces
 
 _KINDS = {str: "a quoted string", int: "a whole number", float: "a number", bool: "true or false", dict: "a table",
           list: "a list"}
@@ -56,7 +56,7 @@ class Settings:
     def error(self, word: str, text: str, key: str = "") -> BuildError:
         """Make an error at the line that has `word`, looking from `key` on."""
         table = replace(self, start=self.line_of(key)) if key else self
-        return BuildError(self.path, table.line_of(word), text + name_hint(self.text, word))
+        return BuildError(self.path, table.line_of(word), text + pasted_hint(self.text, text))
 
     def allow(self, *keys: str) -> None:
         """Refuse every other key."""
@@ -80,8 +80,7 @@ class Settings:
             raise self.error(key, f'`{key}` is not a list of names: write them in quotes, as in {key} = ["a", "b"]')
         for at, name in enumerate(names):
             if known is not None and name not in known:
-                hint = "".join(name_hint(self.text, close) for close in difflib.get_close_matches(name, known, n=1))
-                raise self.error(name, f'"{name}" is not a known {what}: {suggestion(name, known)}{hint}', key)
+                raise self.error(name, f'"{name}" is not a known {what}: {suggestion(name, known)}', key)
             if name in names[:at]:
                 raise self.error(name, f'`{key}` lists "{name}" twice: remove one', key)
         return list(names)

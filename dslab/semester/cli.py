@@ -16,7 +16,7 @@ from dslab.marks.holds.doubt_list import as_lines
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.text import visible
 from dslab.outputs import Output, OutputError, make_folder, write_file
-from dslab.pasted import name_hint
+from dslab.pasted import pasted_hint
 from dslab.semester import pages, tables
 from dslab.semester.final_upload import LAST_RUN, RECORDS, FinalUpload
 from dslab.semester.new_file import MODULE, new_file
@@ -117,12 +117,9 @@ def _run(file: Path, folder: Path) -> None:
 
 
 def _with_pasted_hint(message: str, file: Path) -> str:
-    """If the message quotes a name or path of the file that has an unseen character, add that character's place."""
+    """If the message quotes a name or path of the file that has an unseen character, add that character's line."""
     with suppress(OSError, GradebookError):
-        text = text_in(read_bytes(file), str(file))[0]
-        for _, name in re.findall(r"""(["'])(.{1,200}?)\1""", text):
-            if not name.isprintable() and (name in message or visible(name) in message):
-                return message + name_hint(text, name)
+        return message + pasted_hint(text_in(read_bytes(file), str(file))[0], message)
     return message
 
 

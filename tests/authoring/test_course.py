@@ -190,13 +190,13 @@ def test_pasted_spaces_between_values_change_nothing(folder, space):
 
 
 @pytest.mark.parametrize(("old", "new", "place"), [
-    ('"elm"', "\u201celm\u201d", "line 4, column 17 contains U+201C"),
-    ('"elm"', '"elm\u201d', "line 4, column 21 contains U+201D"),
-    ('"elm"', '"elm\u00a0"', "line 4, column 21 contains U+00A0 (no-break space)"),
-    ('"elm"', '"e\u200blm"', "line 4, column 19 contains U+200B"),
-    ('"elm"', '\v"elm"', "line 4, column 17 contains U+000B"),
-    ('"elm"', '"\u201ce\u201d"\uff0c', "line 4, column 22 contains U+FF0C"),
-    ("01-", "01\u2011", "line 3, column 11 contains U+2011"),
+    ('"elm"', "\u201celm\u201d", "line 4 contains U+201C"),
+    ('"elm"', '"elm\u201d', "line 4 contains U+201D"),
+    ('"elm"', '"elm\u00a0"', "line 4 contains U+00A0 (no-break space)"),
+    ('"elm"', '"e\u200blm"', "line 4 contains U+200B"),
+    ('"elm"', '\v"elm"', "line 4 contains U+000B"),
+    ('"elm"', '"\u201ce\u201d"\uff0c', "line 4 contains U+FF0C"),
+    ("01-", "01\u2011", "line 3 contains U+2011"),
 ])
 def test_another_pasted_character_is_named_with_its_place(folder, old, new, place):
     edit(folder, "course.toml", old, new)

@@ -173,4 +173,4 @@ def test_a_pasted_space_is_accepted_and_a_curly_quote_is_named(capsys):
     reports("A", hand_in("anna", 5))
     assert status("pass\u00a0= 50\n" + work("A", 100)) == 0
     assert status("title = \u201cWinter\u201d\n" + work("A", 100)) == 2
-    assert "line 2, column 9 contains U+201C" in capsys.readouterr().err
+    assert "line 2 contains U+201C" in capsys.readouterr().err
