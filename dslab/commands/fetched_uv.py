@@ -1,6 +1,9 @@
 """The uv that pip fetches into `.venv` on a machine that has none, because uv installs several times faster.
 
-It works in pip's place, so it follows pip's settings and no files of its own. If it can't follow one, it is not used.
+With pip alone, a student's first start would take one to three minutes instead of half a minute.
+
+This uv works in pip's place, so it follows pip's settings and no files of its own. If it can't follow one of those
+settings, it is not used.
 """
 
 from __future__ import annotations

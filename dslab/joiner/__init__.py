@@ -1,5 +1,8 @@
 """Joins JavaScript modules into one script, without Node.js. See dslab/docs/javascript.md.
 
+With a bundler such as esbuild, every student would need an 11 MB program, which the browser site cannot run, and each
+lab would repeat the code that all labs share.
+
 A widget is one text, and a page that is opened as a file may not import modules. So the files are put end to end in
 one scope, without their imports and exports. What cannot work that way raises `JoinError`, with file and line.
 """

@@ -1,5 +1,8 @@
 """Reads EDN, the notation of Clojure's data: keywords and symbols become text, vectors and lists become lists.
 
+With the library edn_format, users would lose the line numbers in errors and Jepsen's tagged operations, and `check`
+would not run until something was installed.
+
 Source: R. Hickey, "edn: extensible data notation", https://github.com/edn-format/edn. Left out: arbitrary precision of
 decimals, and what tags mean: the value behind a tag is read, the tag is not.
 """

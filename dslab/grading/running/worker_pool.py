@@ -1,8 +1,10 @@
 """A pool of worker processes for grading, in which the death of one affects no other.
 
+With a library's pool, such as Pebble, lecturers would lose grading on a Dask cluster (`--scheduler`), whose workers may
+have no `multiprocessing` children, and idle processes would keep their memory.
+
 A ProcessPoolExecutor is broken as a whole when one of its processes dies, and does not tell with which hand-in. Here
 each call has a process to itself, over a socket of its own: when it dies that one call is made again in a new process.
-That works in a thread of this program and in a worker of a Dask cluster, which may have no `multiprocessing` children.
 
 A process ends itself when its socket does, so none outlives the program that started it, even one that was killed.
 """
