@@ -9,11 +9,12 @@ from random import Random
 from statistics import median
 from typing import Any, NamedTuple
 
-from dslab.check.random_faults import PAUSE_MS, Kind
+from dslab.check.random_faults import PAUSE_MS, Kind, draw_arguments
 from dslab.sim import ScheduleError, Simulation, Trace
 from dslab.sim.host import ABSENT, UP
 from dslab.sim.records import Records, records_of
 from dslab.sim.schedule import check_schedule, whole_ms
+from dslab.sim.verbs import DRAWN
 
 from .workload import Commands, as_request
 
@@ -179,8 +180,8 @@ class Nemesis:
             self.partition(self.group_around(server, size), self.chance(0.3))
             if "heal" in self.kinds:
                 self.do("heal", length)
-        elif kind == "skew":
-            self.do("skew", node=server, rate=self.random.choice([0.5, 0.9, 1, 2]))
+        elif kind in DRAWN:
+            self.do(kind, node=server, **draw_arguments(kind, self.random))
         elif kind == "pause":
             self.do("pause", node=server)
             self.do("resume", length, node=server)
