@@ -1,14 +1,19 @@
 """Work that was begun in the released notebooks arrives in today's, wherever its exercises are now."""
 
+import ast
 import json
+import re
 import shutil
 
 import pytest
 
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.notebooks import instructor_notebook
+from dslab.check.exercises.modules import syntax_tree
 from dslab.commands.course import update
-from dslab.commands.course.cells import exercise_of, parse, to_bytes
+from dslab.commands.course.cells import exercise_of, fingerprint, new_cell, parse, to_bytes
+from dslab.commands.course.gone_imports import Package
+from dslab.commands.course.merge import Merge
 from dslab.grading.reading.assignment import assignment_of, read_assignment
 from dslab.grading.reading.hand_in_file import hand_in_of, notebook_of
 from dslab.grading.running.merge import merge
@@ -35,18 +40,78 @@ def begun():
     return found
 
 
-@pytest.mark.slow
-def test_an_update_brings_each_answer_to_its_new_home(begun, tmp_path):
-    new, own = tmp_path / "new", tmp_path / "own"
+@pytest.fixture(scope="module")
+def updated(begun, tmp_path_factory):
+    """The student's folder after an update, and all that the update has said."""
+    new, own = tmp_path_factory.mktemp("new"), tmp_path_factory.mktemp("own")
     shutil.copytree(NOTEBOOKS, new / "notebooks", ignore=shutil.ignore_patterns("source", ".*", "__pycache__"))
     (own / "notebooks").mkdir(parents=True)
     for name, data in begun.items():
         (own / "notebooks" / name).write_bytes(data)
-    list(update.update(own, str(new)))
+    return own, "\n".join(update.update(own, str(new)))
+
+
+@pytest.mark.slow
+def test_an_update_brings_each_answer_to_its_new_home(begun, updated):
+    own, _ = updated
     wanted = {name: text for data in begun.values() for name, text in answers_in(data).items()}
     found = [(name, text) for path in (own / "notebooks").rglob("*.ipynb")
              for name, text in answers_in(path.read_bytes()).items() if name in wanted]
     assert len(wanted) == 31 and sorted(found) == sorted(wanted.items())
+
+
+def imports_in(path):
+    """The imports from dslab in a notebook, with a statement for each name."""
+    for cell in parse(path.read_bytes())["cells"]:
+        for node in ast.walk(syntax_tree(cell["source"])) if cell["cell_type"] == "code" else ():
+            if isinstance(node, ast.ImportFrom) and node.module.startswith("dslab"):
+                yield from (f"from {node.module} import {ast.unparse(alias)}" for alias in node.names)
+
+
+def fails(statement):
+    try:
+        exec(statement, {})
+    except ImportError:
+        return True
+    return False
+
+
+@pytest.mark.slow
+def test_after_an_update_each_import_works_or_is_in_the_notes(updated):
+    own, said = updated
+    imports = {one for path in (own / "notebooks").rglob("*.ipynb") for one in imports_in(path)}
+    assert "from dslab.protocols.crdt import steps as crdt_steps" in imports
+    assert set(re.findall(r"`([^`]+)` does not work", said)) == set(filter(fails, imports))
+
+
+@pytest.mark.slow
+def test_reading_the_package_finds_the_imports_that_fail():
+    imports = {one for path in (INPUTS / "released").rglob("*.ipynb") for one in imports_in(path)}
+    found = set(Package({}).gone_imports(ast.parse("\n".join(imports))))
+    assert len(found) > 50 and found == set(filter(fails, imports))
+
+
+def test_the_notes_name_the_cell_and_judge_by_the_package_that_arrives():
+    def notebook(*cells):
+        return {"cells": list(cells), "metadata": {}}
+
+    about = {"id": "add-exercise", "metadata": {"dslab": {"role": "answer", "exercise": "add"}}}
+    stub = new_cell("code", "...") | about
+    work = notebook(new_cell("code", "from dslab import Lab, Node") | about,
+                    new_cell("code", "# mine\nimport dslab.sim\nfrom dslab.protocols import raft_steps"))
+    files = {"dslab/__init__.py": b"Node = 1", "dslab/protocols/raft/steps.py": b""}
+    given = {("a.ipynb", "old"), ("add-exercise", fingerprint(stub))}
+    merging = Merge({"a.ipynb": notebook(stub)}, given, given, files=files)
+    merging.take("a.ipynb", work)
+    assert [cell["source"] for cell in merging.cells("a.ipynb")] == [cell["source"] for cell in work["cells"]]
+    delete = "does not work in this edition: delete it, and use the names that the course's cells nearby use"
+    assert merging.notes["a.ipynb"] == [
+        "your answer to add was kept",
+        f"in your answer to add, `from dslab import Lab` {delete}",
+        f"in your cell that begins with `# mine`, `import dslab.sim` {delete}",
+        "in your cell that begins with `# mine`, `from dslab.protocols import raft_steps` does not work in this "
+        "edition: write `from dslab.protocols.raft import steps as raft_steps` instead",
+    ]
 
 
 @pytest.mark.slow

@@ -8,6 +8,7 @@ import warnings
 from collections.abc import Iterable, Iterator
 
 from dslab.commands.course.cells import Cell, exercise_of
+from dslab.commands.course.gone_imports import Package
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.program_cells import program_cell
 
@@ -36,15 +37,18 @@ def defined_by(cell: Cell) -> set[str]:
     return {program.name} if program else _names(_python(cell))[0]
 
 
+def _tree(code: str) -> ast.Module:
+    try:
+        with warnings.catch_warnings(action="ignore"):
+            return ast.parse(code)
+    except (SyntaxError, ValueError, RecursionError):
+        return ast.Module([], [])
+
+
 def _statements(cell: Cell) -> Iterator[str]:
     """A cell's statements, with one import for each imported name."""
     code = _python(cell)
-    try:
-        with warnings.catch_warnings(action="ignore"):
-            body = ast.parse(code).body
-    except (SyntaxError, ValueError, RecursionError):
-        return
-    for node in body:
+    for node in _tree(code).body:
         if isinstance(node, ast.Import | ast.ImportFrom):
             for alias in list(node.names):
                 node.names = [alias]
@@ -84,3 +88,11 @@ def missing_helpers(cell: Cell, defined: set[str], old: Iterable[Cell]) -> str:
 
     take(needed)
     return "\n".join(statements[index][0] for index in chosen)
+
+
+def import_notes(cell: Cell, called: str, package: Package) -> Iterator[str]:
+    """Yield a sentence for each import of a cell that would fail. `called` tells the student which cell it is."""
+    for statement in package.gone_imports(_tree(_python(cell))):
+        new = package.replacement(statement)
+        remedy = f"write `{new}` instead" if new else "delete it, and use the names that the course's cells nearby use"
+        yield f"in {called}, `{statement}` does not work in this edition: {remedy}"

@@ -97,7 +97,7 @@ def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given:
                 f"Nothing was changed, because {name} cannot be read as a notebook and may contain your answers: "
                 "repair or rename it, and run the command again"
             )
-    merge = Merge(new, state.received, given, missed)
+    merge = Merge(new, state.received, given, missed, files)
     ours = [name for name in old if name in new or _was_given_out(name, old[name])]
     for name in ours:
         if merge.take(name, old[name]) and name not in new:
