@@ -86,11 +86,16 @@ def handed_in(source: Source, answers: dict[str, str]) -> bytes:
 
 def graded(assignment: Assignment, data: bytes, exercise: str, beside: Beside = NOTHING) -> list[str]:
     """The checks of one exercise that pass in the grader, for a hand-in file."""
+    checks = result_of(assignment, data, exercise, beside)["checks"]
+    return [check["id"] for check in checks if check["status"] == "passed"]
+
+
+def result_of(assignment: Assignment, data: bytes, exercise: str, beside: Beside = NOTHING) -> dict:
+    """What the grader reports of one exercise, for a hand-in file."""
     layers = tuple(layer.name for layer in confinement.probe() if layer.works)
     cells = tuple(cell for cell in assignment.cells if cell.exercise in ("", exercise))
     task = worker.Task(replace(assignment, cells=cells), "mutant", data, 30.0, layers, beside.key)
-    result = worker.grade_task(task, beside)
-    return [check["id"] for check in result["json"]["checks"] if check["status"] == "passed"]
+    return worker.grade_task(task, beside)["json"]
 
 
 def lines_with_points(printed: str) -> list[str]:
