@@ -192,23 +192,6 @@ def one_chunk(clients: int = 1) -> System:
 ONE_LOSS = [at(0, "request", command="a"), at(400, "drop_next", source=PRIMARY, target="s3"),
             at(400, "request", command="b")]
 
-RETRIED: dict[str, Any] = {
-    "question": "c1 appends “a” and then “b”. The message carrying “b” to s3 is lost, so c1 retries and succeeds. How "
-                "many times does “b” appear in each replica?",
-    "options": [
-        ("undone", "Once in each, because the failed append is undone.",
-         "Nothing is undone. s1 and s2 keep what they wrote on the first try.", "S7"),
-        ("known", "Once in each, because the primary recognises the retry.",
-         "The primary keeps no deduplication table, so it treats the retry as a new record.", "F4"),
-        ("twice", "Twice in each, because replicas are always equal.",
-         "s3 missed the first try, and nobody resends it."),
-        ("differ", "Twice each on s1 and s2, but only once on s3.",
-         "The retry gets a new position on all three. At the position of the first try, s3 has a gap."),
-    ],
-    "right": "differ",
-    "reveal": 1_000, "shuffle": True,
-}
-
 SAME_POSITION: dict[str, Any] = {
     "question": "c1 appends “a” and then “b”. The message carrying “b” to s3 is lost, so c1 retries and succeeds. "
                 "Which replicas have “b” at the position reported to c1?",

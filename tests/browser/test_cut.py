@@ -8,6 +8,7 @@ from playwright.sync_api import Locator, Page, expect
 
 from dslab import Lab, Prediction
 from dslab.protocols import chandy_lamport
+from tests.fixtures import chandy_lamport_questions
 from tests.widgets.test_cuts import DOMINO, Saving
 
 from .beside_python import answer, show
@@ -62,7 +63,7 @@ def test_checkpoints_fall_like_dominoes_and_the_cut_follows_into_a_new_branch(pa
 
 
 def test_an_open_question_gets_no_verdict(page: Page):
-    show(page, Lab(chandy_lamport.cluster(), start=250, predict=Prediction(**chandy_lamport.questions.WHICH_MOMENT)))
+    show(page, Lab(chandy_lamport.cluster(), start=250, predict=Prediction(**chandy_lamport_questions.WHICH_MOMENT)))
     open_tab(page, "spacetime")
     page.get_by_role("button", name="Move the cut").click()
     page.get_by_role("slider", name="Cut of n1").press("Home")

@@ -2,8 +2,8 @@
 
 from dslab import Prediction
 from dslab.lessons.clusters.chart import KAFKA, ZOOKEEPER, LiveChart
-from dslab.lessons.kafka.questions import LONELY_LEADER
 from dslab.lessons.zookeeper.playground import Playground
+from tests.fixtures.kafka_questions import LONELY_LEADER
 from tests.lessons.replays import recording
 
 from .assertions import expect

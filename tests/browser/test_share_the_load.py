@@ -3,8 +3,9 @@
 from playwright.sync_api import Page, expect
 
 from dslab import Prediction
-from dslab.lessons.balancing import TAKING_TURNS, questions, try_out, watch
+from dslab.lessons.balancing import TAKING_TURNS, try_out, watch
 from dslab.services.balancer.balancers import uses_haproxy
+from tests.fixtures import balancing_questions
 
 from . import charts, predictions
 
@@ -12,7 +13,7 @@ from . import charts, predictions
 def test_predict_then_watch_clients_fail_at_a_paused_server(page: Page, monkeypatch):
     shown = []
     monkeypatch.setattr(watch, "display", shown.append)
-    try_out(TAKING_TURNS, slow="s3", pause="s2", seconds=2, predict=Prediction(**questions.SLOW_SERVER))
+    try_out(TAKING_TURNS, slow="s3", pause="s2", seconds=2, predict=Prediction(**balancing_questions.SLOW_SERVER))
     (chart,) = shown
     root = page.locator(".dslab-chart")
     charts.show(page, chart)

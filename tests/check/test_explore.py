@@ -19,6 +19,7 @@ from dslab.check.invariants import VIOLATED, check_trace
 from dslab.protocols import paxos, raft, two_phase_commit
 from dslab.sim import DslabError, Node, NodeError, ScheduleError, System, message, simulate, violation
 from dslab.sim.schedule import check_schedule
+from tests.fixtures import two_phase_commit_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 
@@ -163,7 +164,7 @@ def test_raft_without_a_durable_vote_elects_two_leaders():
 @pytest.mark.parametrize("symmetry", [False, True])
 def test_variants_of_two_phase_commit_are_found(maker, symmetry):
     """With and without looking at one state of each class."""
-    cluster = getattr(two_phase_commit.variants, maker)(3)
+    cluster = getattr(two_phase_commit_variants, maker)(3)
     found = explore(cluster, **two_phase_commit.BOUNDS, symmetry=symmetry)
     assert found.verdict.name == "consistent" and replays(found) and len(found.case.schedule) <= 9
 
@@ -171,7 +172,7 @@ def test_variants_of_two_phase_commit_are_found(maker, symmetry):
 @pytest.mark.parametrize("search", ["depth-first", "random walk"])
 def test_other_searches_find_it_too(search):
     """On longer ways."""
-    cluster = two_phase_commit.variants.majority_commits(3)
+    cluster = two_phase_commit_variants.majority_commits(3)
     found = explore(cluster, **two_phase_commit.BOUNDS, search=search, states=20_000)
     assert found.result == "violated" and replays(found)
 
@@ -688,6 +689,7 @@ SCRIPT = """
 import json
 from dslab import explore
 from dslab.protocols import raft
+from tests.fixtures import two_phase_commit_variants
 cluster = raft.cluster(3, server=raft.variants.ForgetfulVoter, clients=0)
 outcomes = []
 for search in ("breadth-first", "depth-first", "random walk"):

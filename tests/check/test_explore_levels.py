@@ -7,7 +7,6 @@ import os
 import random
 import subprocess
 import sys
-from importlib import import_module
 from unittest.mock import patch
 
 import numpy as np
@@ -19,11 +18,13 @@ from dslab.check.explorer.levels.arrays import joined, split
 from dslab.check.explorer.queues import Queues
 from dslab.protocols import ben_or, bully, paxos, raft, ring, two_phase_commit
 from dslab.sim import DslabError, Network
+from tests.fixtures import ben_or_variants, bully_variants, raft_variants, ring_variants, two_phase_commit_variants
 from tests.protocols.exhausted import ROWS
 
 PAXOS = paxos.cluster(proposers=2, acceptors=2, ballots=1)
-WRONG = [(protocol, variant) for protocol in (two_phase_commit, ring, bully, ben_or, raft)
-         for variant in import_module(f"{protocol.__name__}.variants").MUTANTS]
+VARIANTS = {two_phase_commit: two_phase_commit_variants, ring: ring_variants, bully: bully_variants,
+            ben_or: ben_or_variants, raft: raft_variants}
+WRONG = [(protocol, variant) for protocol, variants in VARIANTS.items() for variant in variants.MUTANTS]
 
 
 def arrays(wide=1, batch=sweep.BATCH):

@@ -8,6 +8,7 @@ import pytest
 
 from dslab.check.exercises.laws import LAWS, REPLICAS, broken_law
 from dslab.protocols import crdt
+from tests.fixtures import crdt_variants
 
 # variant: the law that its merge breaks; None for those that merge lawfully, and the wrong thing
 BROKEN = {
@@ -28,7 +29,7 @@ def test_types_obey_the_laws(kind):
 @pytest.mark.parametrize("name", BROKEN)
 def test_a_variant_breaks_the_law_it_must(name):
     """By at most two steps, none of which could be left out."""
-    found = broken_law(getattr(crdt.variants, name).payload)
+    found = broken_law((vars(crdt.variants) | vars(crdt_variants))[name].payload)
     assert (found and found.law) == BROKEN[name]
     assert found is None or 1 <= len(found.steps) <= 2
 

@@ -11,6 +11,7 @@ from dslab.protocols import raft, two_phase_commit
 from dslab.protocols.raft.cases import FIGURE_8
 from dslab.sim import DslabError, ScheduleError
 from dslab.sim.case import Case
+from tests.fixtures import two_phase_commit_variants
 
 
 def case_of(letters):
@@ -111,7 +112,7 @@ def test_file_and_cell_make_the_run_again():
 
 def test_run_by_hand_keeps_the_meaning_of_message_numbers():
     """Leaving out an action changes the numbers of later messages; the schedule follows."""
-    found = explore(two_phase_commit.variants.majority_commits(5), **two_phase_commit.BOUNDS)
+    found = explore(two_phase_commit_variants.majority_commits(5), **two_phase_commit.BOUNDS)
     needed = found.case.schedule
     idle = next(n for n in found.system.servers if n != "tm" and all(a.get("node") != n for a in needed))
     shifted = [{**a, "message": a["message"] + 1} if "message" in a else a for a in needed]
@@ -137,7 +138,7 @@ def test_longer_run_by_hand_becomes_as_short_as_the_shortest():
 @pytest.mark.parametrize("seed", [0, 3])
 def test_no_single_action_of_a_run_by_hand_can_go(seed):
     """By trying every one: the rest, with its messages numbered anew, keeps the property. The sizes are right too."""
-    cluster = two_phase_commit.variants.changes_its_mind(3)
+    cluster = two_phase_commit_variants.changes_its_mind(3)
     long = explore(cluster, search="random walk", states=60_000, seed=seed, **two_phase_commit.BOUNDS)
     small = minimise(long.system, long.case, "consistent")
     assert (small.before, small.after) == (sizes(long.system, long.case), sizes(small.system, small.case))

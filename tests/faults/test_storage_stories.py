@@ -4,8 +4,9 @@ import pytest
 
 from dslab import Lab, at
 from dslab.protocols import chord, local_reads, pbft, quorum, spanner
-from dslab.protocols.local_reads.variants import Session, Traveller
+from dslab.protocols.local_reads.variants import Session
 from dslab.protocols.pbft.theory import TwoRounds
+from tests.fixtures.local_reads_variants import Traveller
 
 from .labs import cells, open_labs
 from .situations import false_situations

@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.fixtures import forward_secrecy_questions
+
 sys.path.insert(0, str(Path(__file__).parent))
 
 from all_tls_settings import ANSWERS, defined, verdict
@@ -96,7 +98,7 @@ def test_the_table_agrees_with_the_real_decryption(connection, stolen):
 @pytest.mark.parametrize("copies", COPIES)
 def test_a_replay_is_refused_and_a_retry_is_not(copies, drops, remembers):
     chart = recordings.show_payment()
-    assert len(chart.data.steps) == recordings.questions.TWICE["reveal"]
+    assert len(chart.data.steps) == forward_secrecy_questions.TWICE["reveal"]
     chart.set(copies=copies, drops=drops, remembers=remembers)
     texts = [step.text for step in chart.data.steps]
     assert texts.count("rejects the copy") == (copies != "nothing")

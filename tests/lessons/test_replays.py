@@ -9,11 +9,11 @@ import pytest
 from dslab import DslabError, Prediction, show_recording
 from dslab.lessons.clusters.chart import KAFKA, ZOOKEEPER, LiveChart
 from dslab.lessons.clusters.lab import ClusterLab
-from dslab.lessons.kafka.questions import LONELY_LEADER
 from dslab.lessons.kafka.recording import Recorder
 from dslab.lessons.zookeeper.observations import Observation
 from dslab.lessons.zookeeper.recording import trace_of
 from tests.benchmarks.reading_time import model_state
+from tests.fixtures.kafka_questions import LONELY_LEADER
 from tests.lessons.replays import FILES, broken, headlines, last_state, recording, said, sent_to_page, situations
 
 BROKERS = ["b1", "b2", "b3"]

@@ -9,6 +9,7 @@ import dslab
 from dslab.check.random_faults import random_schedule
 from dslab.protocols import pbft
 from dslab.sim.case import Case, at
+from tests.fixtures import pbft_variants
 from tests.notes.played import broken, broken_without
 from tests.notes.test_notes import PARTS
 
@@ -74,7 +75,7 @@ def test_problem_1():
 
 def test_problem_3():
     case = PROOF.without["R10"].case
-    lines = broken(PROOF, case, server=pbft.variants.CommitsOnWeak)
+    lines = broken(PROOF, case, server=pbft_variants.CommitsOnWeak)
     assert (lines[0], lines[-1]) == ("step 1", "Theorem 1")
 
 

@@ -11,6 +11,7 @@ from dslab.protocols import ntp
 from dslab.protocols.ntp.cases import BEHIND, NO_REPLY, SLOW_QUERIES, latencies, speeds
 from dslab.protocols.ntp.theory import PROOF, Bounding
 from dslab.sim.case import Case
+from tests.fixtures import ntp_questions
 from tests.notes.played import broken
 
 FIRST, SECOND = (1000, 1270, 1280, 1070), (2000, 2245, 2255, 2110)
@@ -55,7 +56,7 @@ def test_each_estimate_of_the_prediction_keeps_its_limit():
 
 
 def test_the_average_settles_at_the_wrong_value():
-    _, client = run(ntp.estimating(12), SLOW_QUERIES, ntp.questions.MORE_SAMPLES["reveal"])
+    _, client = run(ntp.estimating(12), SLOW_QUERIES, ntp_questions.MORE_SAMPLES["reveal"])
     assert client == run(ntp.estimating(12), SLOW_QUERIES, 5_000)[1] and abs(client["average"] - 330) <= 2
     assert abs(run(ntp.estimating(500), SLOW_QUERIES, 80_000)[1]["average"] - 330) <= 1
 

@@ -7,6 +7,7 @@ import pytest
 import dslab
 from dslab.protocols import raft
 from dslab.sim.case import Case, at
+from tests.fixtures import raft_variants
 from tests.notes.played import broken, with_random_faults
 
 PROOF = raft.theory.PROOF
@@ -23,7 +24,7 @@ def test_the_runs_in_the_problems():
                  at(140, "restart", node="n2", disk=False), at(140, "heal"),
                  at(150, "timeout", node="n3", timer="election")]
     assert broken(PROOF, Case("lost-disk", "", lost_disk, 300)) == ["step 5", "step 6", "the theorem"]
-    assert broken(PROOF, raft.cases.SHORT_LOG, server=raft.variants.LastTermOnly) == ["the theorem"]
+    assert broken(PROOF, raft.cases.SHORT_LOG, server=raft_variants.LastTermOnly) == ["the theorem"]
 
 
 def test_leader_completeness_alone_does_not_give_state_machine_safety():

@@ -8,6 +8,7 @@ import pytest
 from dslab import Case, at, check_trace, show_without, simulate
 from dslab.protocols import gfs, mapreduce
 from dslab.protocols.mapreduce.theory import PROOF
+from tests.fixtures import gfs_questions
 from tests.notes.played import broken
 
 
@@ -20,10 +21,10 @@ def chunks(trace):
 
 
 def test_the_prediction():
-    trace = simulate(gfs.one_chunk(), seed=1, schedule=gfs.ONE_LOSS, until=gfs.RETRIED["reveal"])
+    trace = simulate(gfs.one_chunk(), seed=1, schedule=gfs.ONE_LOSS, until=gfs_questions.RETRIED["reveal"])
     assert chunks(trace) == ["abb", "abb", "a_b"] and trace.history[1]["result"] == "position 2"
     assert {chunk[2] for chunk in chunks(trace)} == {"b"} and gfs.SAME_POSITION["right"] == "everywhere"
-    assert gfs.RETRIED["right"] == "differ" and gfs.RETRIED["reveal"] == gfs.SAME_POSITION["reveal"]
+    assert gfs_questions.RETRIED["right"] == "differ" and gfs_questions.RETRIED["reveal"] == gfs.SAME_POSITION["reveal"]
 
 
 @pytest.mark.parametrize("seed", range(5))

@@ -7,8 +7,8 @@ from kazoo.exceptions import BadVersionError, ConnectionLoss, NodeExistsError
 
 from dslab import ZooKeeperLab
 from dslab.lessons.clusters import lab as cluster_lab
-from dslab.lessons.zookeeper.questions import TWO_CRASHES
 from dslab.lessons.zookeeper.recipes import wait_for_turn
+from tests.fixtures.zookeeper_questions import TWO_CRASHES
 from tests.lessons.zookeeper.locks import FAILS, SOURCE
 
 pytestmark = pytest.mark.slow

@@ -24,6 +24,22 @@ from dslab.check.shrink import Minimised, minimise
 from dslab.protocols import ben_or, bully, generals, highest_id, multi_paxos, paxos, pbft, raft, ring, two_phase_commit
 from dslab.sim import DslabError, System, simulate
 from dslab.sim.case import Case
+from tests.fixtures import (
+    ben_or_variants,
+    bully_variants,
+    generals_variants,
+    highest_id_variants,
+    multi_paxos_variants,
+    paxos_variants,
+    pbft_variants,
+    raft_membership_variants,
+    raft_prevote_variants,
+    raft_reads_variants,
+    raft_snapshots_variants,
+    raft_variants,
+    ring_variants,
+    two_phase_commit_variants,
+)
 
 sys.path.insert(0, str(Path(__file__).parent))
 
@@ -234,22 +250,22 @@ def with_store(mutant: type, seed: int) -> Attempt:
 
 
 PROTOCOLS: dict[str, tuple[tuple[type, ...], Callable[[type, int], Attempt]]] = {
-    "highest_id": (highest_id.variants.MUTANTS, calm_election),
-    "bully": (bully.variants.MUTANTS, reliable_election),
+    "highest_id": (highest_id_variants.MUTANTS, calm_election),
+    "bully": (bully_variants.MUTANTS, reliable_election),
     "bully.epochs": (bully.epochs.MUTANTS, with_store),
-    "ring": (ring.variants.MUTANTS, ring_election),
-    "paxos": (paxos.variants.MUTANTS, plainly(paxos.cluster, paxos.Server)),
-    "multi_paxos": (multi_paxos.variants.MUTANTS, plainly(multi_paxos.cluster, multi_paxos.Server)),
-    "ben_or": (ben_or.variants.MUTANTS, coin),
-    "raft": (raft.variants.MUTANTS, plainly(raft.variants.serving, raft.Server, quiet=6_000)),
+    "ring": (ring_variants.MUTANTS, ring_election),
+    "paxos": (paxos_variants.MUTANTS, plainly(paxos.cluster, paxos.Server)),
+    "multi_paxos": (multi_paxos_variants.MUTANTS, plainly(multi_paxos.cluster, multi_paxos.Server)),
+    "ben_or": (ben_or_variants.MUTANTS, coin),
+    "raft": (raft_variants.MUTANTS, plainly(raft.variants.serving, raft.Server, quiet=6_000)),
     "raft_safety": (tuple(random_runs.MUTANTS.values()), any_faults),
-    "raft.snapshots": (raft.snapshots_variants.MUTANTS, extension("snapshots")),
-    "raft.prevote": (raft.prevote_variants.MUTANTS, extension("prevote")),
-    "raft.membership": (raft.membership_variants.MUTANTS, extension("membership")),
-    "raft.reads": (raft.reads_variants.MUTANTS, extension("reads")),
-    "generals": (generals.variants.MUTANTS, liars),
-    "pbft": (pbft.variants.MUTANTS, plot),
-    "two_phase_commit": (two_phase_commit.variants.MUTANTS, transaction),
+    "raft.snapshots": (raft_snapshots_variants.MUTANTS, extension("snapshots")),
+    "raft.prevote": (raft_prevote_variants.MUTANTS, extension("prevote")),
+    "raft.membership": (raft_membership_variants.MUTANTS, extension("membership")),
+    "raft.reads": (raft_reads_variants.MUTANTS, extension("reads")),
+    "generals": (generals_variants.MUTANTS, liars),
+    "pbft": (pbft_variants.MUTANTS, plot),
+    "two_phase_commit": (two_phase_commit_variants.MUTANTS, transaction),
 }
 
 

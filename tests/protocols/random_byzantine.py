@@ -1,6 +1,6 @@
 """PBFT under random faults: f traitors of every kind beside crashes, restarts, partitions, lost and doubled messages.
 
-The test suite runs two hundred of these; `python tests/protocols/random_byzantine.py 10000` runs as many as you like
+The test suite runs two hundred of these; `python -m tests.protocols.random_byzantine 10000` runs as many as you like
 and prints one JSON object.
 """
 
@@ -20,6 +20,7 @@ from dslab.check.random_faults import HOSTILE, KINDS, random_schedule
 from dslab.protocols import pbft
 from dslab.sim import System, simulate
 from dslab.sim.case import Case
+from tests.fixtures import pbft_variants
 
 UNTIL = 2_500      # ms
 BEHAVIOURS = ("silent", "equivocate", "corrupt", "delay")
@@ -149,7 +150,7 @@ def many(seeds: range) -> dict[str, Any]:
 
 def hunt(name: str) -> list[Any]:
     """[name, actions, property] of the first of 500 plots that breaks a variant, or [name, None]."""
-    mutant = getattr(pbft.variants, name)
+    mutant = next(mutant for mutant in pbft_variants.MUTANTS if mutant.__name__ == name)
     found = caught_at(range(500), mutant, 5 if mutant is pbft.variants.MajorityQuorum else 4)
     return [name, len(found[0].schedule), found[1]] if found else [name, None]
 
@@ -165,7 +166,7 @@ def main() -> None:
         total: Counter[str] = Counter()
         for part in parts:
             total.update(part)
-        mutants = list(pool.map(hunt, [mutant.__name__ for mutant in pbft.variants.MUTANTS]))
+        mutants = list(pool.map(hunt, [mutant.__name__ for mutant in pbft_variants.MUTANTS]))
     print(json.dumps({**total, "mutants": mutants, "seconds": round(time.perf_counter() - began, 1)}))
 
 

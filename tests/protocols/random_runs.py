@@ -1,6 +1,6 @@
 """Raft under random faults: crashes, restarts, partitions, lost and doubled messages, slow disks.
 
-The test suite runs a few hundred of these; `python tests/protocols/random_runs.py 10000` runs as many as you like and
+The test suite runs a few hundred of these; `python -m tests.protocols.random_runs 10000` runs as many as you like and
 prints one JSON object.
 """
 
@@ -16,10 +16,11 @@ from dslab.check.invariants import first_violation
 from dslab.check.random_faults import EVERYTHING, HOSTILE, KINDS, random_schedule
 from dslab.protocols import raft
 from dslab.sim import simulate
+from tests.fixtures import raft_variants
 
 UNTIL = 3_000      # ms; long enough for four to six elections under these faults
 MUTANTS = {cls.__name__: cls for cls in (
-    raft.variants.LongestLogWins, raft.variants.LastTermOnly, raft.variants.ForgetfulVoter, raft.variants.Truncating,
+    raft.variants.LongestLogWins, raft_variants.LastTermOnly, raft.variants.ForgetfulVoter, raft.variants.Truncating,
     raft.variants.CommitsAnyTerm)}
 
 

@@ -16,6 +16,7 @@ from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.invariants import HELD, REACHED, check_trace, first_violation
 from dslab.protocols import anti_entropy
 from dslab.protocols.anti_entropy import death_certificates, merkle, merkle_steps, rumours
+from tests.fixtures import anti_entropy_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 
@@ -169,11 +170,11 @@ def test_without_certificates_a_deleted_entry_comes_back(server, seed):
 # ---- variants
 
 @pytest.mark.parametrize(("server", "promise"), [
-    (anti_entropy.variants.TakesWhatComes, "no_way_back"), (anti_entropy.variants.ForgetsTheTree, "few_hashes"),
-    (anti_entropy.variants.ComparesAll, "few_hashes"), (anti_entropy.variants.FirstDifference, "finds_what_differs")])
+    (anti_entropy_variants.TakesWhatComes, "no_way_back"), (anti_entropy_variants.ForgetsTheTree, "few_hashes"),
+    (anti_entropy_variants.ComparesAll, "few_hashes"), (anti_entropy_variants.FirstDifference, "finds_what_differs")])
 def test_a_storm_finds_each_variant(server, promise):
     """And breaks no other promise first, in three storms."""
-    assert server in anti_entropy.variants.MUTANTS and "instead of" in server.__doc__
+    assert server in anti_entropy_variants.MUTANTS and "instead of" in server.__doc__
     found = set()
     for seed in range(3):
         system = anti_entropy.cluster(3, server=server, clients=2, contents=CONTENTS)

@@ -15,6 +15,7 @@ from dslab.protocols.balancing.policies import better_of_two, first, first_with_
 from dslab.protocols.balancing.record import percentile
 from dslab.protocols.balancing.runs import run
 from dslab.protocols.consistent_hashing import placement
+from tests.fixtures import balancing_cases
 
 SIX = balancing.server_names(6)
 
@@ -47,8 +48,8 @@ def test_every_policy_gets_the_same_requests_and_the_queues_hold_the_unanswered_
 
 def test_a_slow_server_gives_the_shape_that_haproxy_gives():
     """HAProxy 2.6 had p99 of 7,693, 11,056, 273, 107 and 96 ms; with less load 175, 1,163, 196, 80 and 53 ms."""
-    heavy = [cases.one_slow(rule) for rule in cases.RULES]
-    light = [cases.one_slow(rule, rate=60, slow_ms=40) for rule in cases.RULES]
+    heavy = [balancing_cases.one_slow(rule) for rule in balancing_cases.RULES]
+    light = [balancing_cases.one_slow(rule, rate=60, slow_ms=40) for rule in balancing_cases.RULES]
     turn, one, two, least, common = (percentile(each.served.answers, 99) for each in heavy)
     assert min(turn, one) > 5_000 and 300 > two > least > common > 50
     turn, one, two, least, common = (percentile(each.served.answers, 99) for each in light)

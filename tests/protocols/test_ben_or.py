@@ -11,6 +11,7 @@ from dslab.check.exercises.answers import find
 from dslab.check.invariants import check_trace
 from dslab.protocols import ben_or
 from dslab.sim import simulate
+from tests.fixtures import ben_or_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 from random_consensus import ben_or_run
@@ -53,11 +54,11 @@ def test_it_keeps_its_promises_in_every_case(case, seed):
 
 
 CAUGHT = [
-    (ben_or.variants.CountsTheHeard, ben_or.cases.TWO_MAJORITIES, "agreement"),
-    (ben_or.variants.DecidesOnOne, ben_or.cases.ONE_PROPOSAL, "agreement"),
-    (ben_or.variants.StopsAtOnce, ben_or.cases.LEFT_BEHIND, "requests_are_answered"),
-    (ben_or.variants.NoCoin, ben_or.cases.SPLIT, "requests_are_answered"),
-    (ben_or.variants.WaitsForAll, ben_or.cases.ONE_DOWN, "requests_are_answered"),
+    (ben_or_variants.CountsTheHeard, ben_or.cases.TWO_MAJORITIES, "agreement"),
+    (ben_or_variants.DecidesOnOne, ben_or.cases.ONE_PROPOSAL, "agreement"),
+    (ben_or_variants.StopsAtOnce, ben_or.cases.LEFT_BEHIND, "requests_are_answered"),
+    (ben_or_variants.NoCoin, ben_or.cases.SPLIT, "requests_are_answered"),
+    (ben_or_variants.WaitsForAll, ben_or.cases.ONE_DOWN, "requests_are_answered"),
 ]
 
 
@@ -69,14 +70,14 @@ def test_without_a_rule_its_case_breaks(server, case, name):
 
 
 def test_every_mutant_has_a_case():
-    assert tuple(server for server, _, _ in CAUGHT) == ben_or.variants.MUTANTS
+    assert tuple(server for server, _, _ in CAUGHT) == ben_or_variants.MUTANTS
 
 
 @pytest.mark.slow
 def test_the_coin_ends_what_nothing_else_ends():
     """FLP: without a coin four servers with two opinions go on for thousands of rounds; with it, a few."""
     case = ben_or.cases.SPLIT
-    stuck = find(ben_or.cluster(4, server=ben_or.variants.NoCoin), case._replace(until=20_000))
+    stuck = find(ben_or.cluster(4, server=ben_or_variants.NoCoin), case._replace(until=20_000))
     assert stuck.trace.state_at(len(stuck.trace) - 1)["n1"]["round"] > 500
     rounds = []
     for seed in range(40):

@@ -10,6 +10,7 @@ from dslab import CheckFailed, show_finding, simulate
 from dslab.check.exercises.searched import judge_search
 from dslab.protocols import broadcast
 from dslab.sim import ScheduleError
+from tests.fixtures import broadcast_questions
 
 ONCE = "if self.news is None:\n    self.news = m.text\n    "
 EAGER = ONCE + "self.broadcast(m)"
@@ -31,7 +32,7 @@ def broken(table, column=0):
 
 
 def news_after(schedule):
-    trace = simulate(broadcast.cluster(), seed=1, schedule=schedule, until=broadcast.questions.WHO_KNOWS["reveal"])
+    trace = simulate(broadcast.cluster(), seed=1, schedule=schedule, until=broadcast_questions.WHO_KNOWS["reveal"])
     return [state["news"] for state in trace.state_at(len(trace) - 1).values()][1:]
 
 

@@ -15,6 +15,7 @@ from dslab.check.exercises.feedback import CheckFailed
 from dslab.protocols import chord
 from dslab.protocols.identifiers import between, identifier, owned, way
 from dslab.sim import NodeError
+from tests.fixtures import chord_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 
@@ -214,7 +215,7 @@ FOUND = {
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("mutant", chord.variants.MUTANTS, ids=lambda mutant: mutant.__name__)
+@pytest.mark.parametrize("mutant", chord_variants.MUTANTS, ids=lambda mutant: mutant.__name__)
 def test_every_mutant_is_found_and_is_right_but_for_its_rule(mutant):
     wanted = FOUND[mutant.__name__]
     if wanted == "hops_halve":

@@ -14,6 +14,12 @@ from dslab.protocols import causal_delivery, chandy_lamport, chat, vector_clocks
 from dslab.sim.case import at
 from dslab.view.narrate import narrate
 from dslab.view.scene import read
+from tests.fixtures import (
+    causal_delivery_variants,
+    chandy_lamport_variants,
+    vector_clocks_questions,
+    vector_clocks_variants,
+)
 
 sys.path.insert(0, str(Path(__file__).parent))
 
@@ -26,8 +32,10 @@ PROTOCOLS = {
     causal_delivery: (lambda peer: causal_delivery.cluster(peer, script=BUSY), random_clocks.causal),
     chandy_lamport: (lambda server: chandy_lamport.cluster(server=server), random_clocks.snapshot),
 }
+VARIANTS = {vector_clocks: vector_clocks_variants, causal_delivery: causal_delivery_variants,
+            chandy_lamport: chandy_lamport_variants}
 MUTANTS = [pytest.param(mutant, *ways, id=mutant.__name__)
-           for protocol, ways in PROTOCOLS.items() for mutant in protocol.variants.MUTANTS]
+           for protocol, ways in PROTOCOLS.items() for mutant in VARIANTS[protocol].MUTANTS]
 
 
 def run(system, *schedule):
@@ -92,7 +100,7 @@ def test_the_banks_never_had_the_balances_that_they_record():
 
 
 def test_a_smaller_number_may_be_concurrent():
-    trace = run(chat.cluster(chat.ByNumber, script=vector_clocks.questions.LATE_HELLO))
+    trace = run(chat.cluster(chat.ByNumber, script=vector_clocks_questions.LATE_HELLO))
     assert {m.fields["text"]: m.fields["stamp"] for m in trace.messages} == {"Lunch?": 1, "Hello": 1, "Yes!": 3}
     assert not nx.has_path(happened_before(trace), chat.writes(trace, "Hello"), chat.writes(trace, "Yes!"))
 
@@ -177,7 +185,7 @@ def test_right_banks_pass(bank):
     judge_runs("snapshot", bank, chandy_lamport.steps, seeds=range(6))
 
 
-@pytest.mark.parametrize("bank", [*chandy_lamport.variants.MUTANTS, ClaimsTheTotal])
+@pytest.mark.parametrize("bank", [*chandy_lamport_variants.MUTANTS, ClaimsTheTotal])
 def test_wrong_banks_fail_in_a_short_story(bank):
     with pytest.raises(CheckFailed, match="n1 starts the snapshot"):
         judge_runs("snapshot", bank, chandy_lamport.steps)

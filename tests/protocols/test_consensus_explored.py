@@ -7,8 +7,9 @@ from dslab.check.explorer.explore import explore
 from dslab.check.invariants import first_violation
 from dslab.protocols import ben_or, bully, highest_id, multi_paxos, paxos, ring
 from dslab.protocols.paxos.flp import decides_within, pair
-from dslab.protocols.paxos.properties import ends_within
 from dslab.sim import simulate
+from tests.fixtures import ben_or_variants, multi_paxos_variants, paxos_variants, ring_variants
+from tests.fixtures.paxos_properties import ends_within
 
 MOST_ACTIONS = 15
 
@@ -64,13 +65,13 @@ def test_nothing_is_decided_though_every_request_to_accept_arrives(ballots):
         (paxos.variants.Hasty, 3, {}, "agreement"),
         (paxos.variants.LocalBallots, 3, {}, "one_value_per_ballot"),
         (paxos.variants.HalfIsEnough, 2, {}, "learners_agree"),
-        (paxos.variants.DecidesOnTimeout, 1, {}, "learners_agree"),
+        (paxos_variants.DecidesOnTimeout, 1, {}, "learners_agree"),
         (paxos.variants.Forgetful, 1, {"crashes": 1, "restarts": 1}, "agreement"),
     ],
 )
 def test_breadth_first_search_finds_a_shortest_way_to_two_values(mutant, acceptors, bounds, name):
     """And it replays in the simulator."""
-    ballots = 2 if mutant is paxos.variants.DecidesOnTimeout else 1
+    ballots = 2 if mutant is paxos_variants.DecidesOnTimeout else 1
     found = explore(two_proposers(mutant, acceptors, ballots), timeouts=None, **bounds)
     assert found.verdict.name == name
     assert len(found.case.schedule) <= MOST_ACTIONS
@@ -80,12 +81,12 @@ def test_breadth_first_search_finds_a_shortest_way_to_two_values(mutant, accepto
 
 
 def test_a_random_walk_finds_two_majorities():
-    found = explore(ben_or.cluster(4, clients=0, last=2, server=ben_or.variants.CountsTheHeard), timeouts=None,
+    found = explore(ben_or.cluster(4, clients=0, last=2, server=ben_or_variants.CountsTheHeard), timeouts=None,
                     search="random walk")
     assert found.verdict.name == "agreement"
 
 
-@pytest.mark.parametrize("mutant", ring.variants.MUTANTS)
+@pytest.mark.parametrize("mutant", ring_variants.MUTANTS)
 def test_search_finds_every_broken_ring(mutant):
     """The wrong leader, or, by the goal, none in any order: doing nothing is no pass."""
     found = explore(ring.cluster(4, clients=0, server=mutant, starters=("n1", "n3")))
@@ -95,7 +96,7 @@ def test_search_finds_every_broken_ring(mutant):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("mutant", [multi_paxos.variants.OutOfOrder, multi_paxos.variants.OwnCommands,
-                                    multi_paxos.variants.Hasty])
+                                    multi_paxos_variants.Hasty])
 def test_random_walks_find_a_broken_log(mutant):
     requests = [{"command": "x=1", "to": "n1", "client": "c1"}, {"command": "y=2", "to": "n2", "client": "c2"}]
     found = explore(multi_paxos.cluster(3, server=mutant, clients=2), timeouts={"election": 2, "heartbeat": 2},

@@ -7,6 +7,7 @@ import pytest
 from dslab import explore, simulate
 from dslab.check.invariants import first_violation
 from dslab.protocols import crdt
+from tests.fixtures import crdt_variants
 
 OPERATIONS = {cls.payload.kind: cls for cls in (
     crdt.operations.CounterReplica, crdt.operations.SetReplica, crdt.operations.SequenceReplica)}
@@ -31,7 +32,7 @@ FOUND = {
     "RunsAtOnce": ("REMOVED_BEFORE_ADDED", "strong_convergence", 3),
     "DoesNotRepeat": ("LOST_OPERATION", "strong_convergence", 1),
 }
-MUTANTS = {cls.__name__: cls for cls in crdt.variants.MUTANTS}
+MUTANTS = {cls.__name__: cls for cls in crdt_variants.MUTANTS}
 
 
 def broken(system, case):
@@ -44,9 +45,9 @@ def broken(system, case):
 def test_every_variant_is_in_the_table_and_says_what_it_believes():
     """With a belief, and the catalogue's name for it."""
     assert set(FOUND) == set(MUTANTS)
-    for cls in crdt.variants.MUTANTS:
+    for cls in crdt_variants.MUTANTS:
         assert "instead of" in cls.__doc__ and cls.catalogue in ("S9", "S16", "S17", "S18", "S19", "S20")
-    assert {cls.catalogue for cls in crdt.variants.MUTANTS} == {"S9", "S16", "S17", "S18", "S19", "S20"}
+    assert {cls.catalogue for cls in crdt_variants.MUTANTS} == {"S9", "S16", "S17", "S18", "S19", "S20"}
 
 
 @pytest.mark.parametrize("name", [name for name in FOUND if FOUND[name][0]])

@@ -12,6 +12,7 @@ from dslab.check.invariants import check_trace, first_violation
 from dslab.check.progress import unanswered
 from dslab.protocols import bully, highest_id, ring
 from dslab.sim import simulate
+from tests.fixtures import bully_cases, bully_variants, highest_id_variants, ring_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 import random_consensus
@@ -96,7 +97,7 @@ def test_announcement_costs_one_message_per_pair():
 # ---- collected runs, with and without each rule
 
 
-@pytest.mark.parametrize("case", bully.cases.CASES, ids=lambda case: case.name)
+@pytest.mark.parametrize("case", bully_cases.CASES, ids=lambda case: case.name)
 def test_bully_agrees_in_every_case(case):
     assert outcome(bully.cluster(case.nodes, clients=case.clients), case) is None
 
@@ -105,9 +106,9 @@ def test_bully_agrees_in_every_case(case):
     ("server", "case", "what"),
     [
         (bully.variants.WaitsForEver, bully.cases.ANSWERS_AND_DIES, "unanswered"),
-        (bully.variants.ComesBackQuietly, bully.cases.HIGHEST_RETURNS, "disagree"),
+        (bully_variants.ComesBackQuietly, bully_cases.HIGHEST_RETURNS, "disagree"),
         (bully.variants.AnswersOnly, bully.cases.CALM, "disagree"),
-        (bully.variants.Impatient, bully.cases.SLOW_ANSWER, "disagree"),
+        (bully_variants.Impatient, bully_cases.SLOW_ANSWER, "disagree"),
     ],
 )
 def test_bully_without_a_rule_fails_its_case(server, case, what):
@@ -118,7 +119,7 @@ def test_bully_without_a_rule_fails_its_case(server, case, what):
 @pytest.mark.parametrize("seed", range(1, 11))
 def test_only_the_store_can_stop_a_deposed_leader(seed):
     """Both servers lead and write; without epochs at the store the earlier leader overwrites the later one."""
-    case = bully.cases.SLOW_ANSWER._replace(seed=seed)
+    case = bully_cases.SLOW_ANSWER._replace(seed=seed)
     assert outcome(bully.epochs.cluster(5, clients=2), case) in (None, "disagree")      # n5 stays hard to hear
     careless = bully.epochs.cluster(5, clients=2, store=bully.epochs.CarelessStore)
     assert outcome(careless, case) == "epochs_grow"
@@ -136,7 +137,7 @@ def test_ring_elects_the_highest_in_every_case(case):
     [
         (ring.variants.ForwardsAll, ring.cases.TWO_STARTERS, "highest_leads"),
         (ring.variants.KeepsQuiet, ring.cases.LOWEST_STARTS, "unanswered"),
-        (ring.variants.LowestWins, ring.cases.HIGHEST_STARTS, "highest_leads"),
+        (ring_variants.LowestWins, ring.cases.HIGHEST_STARTS, "highest_leads"),
         (ring.variants.AlwaysOwn, ring.cases.TWO_STARTERS, "unanswered"),
         (ring.variants.BeatsNeighbour, ring.cases.LOWEST_STARTS, "highest_leads"),
     ],
@@ -150,9 +151,9 @@ def test_ring_without_a_rule_fails_a_case(server, case, what):
     [
         (highest_id.Server, 10, None),
         (highest_id.variants.Impatient, 5, "one_leader"),
-        (highest_id.variants.DoesNotJoin, 5, "disagree"),
-        (highest_id.variants.FirstHeard, 5, "nobody_follows_lower"),
-        (highest_id.variants.NamesAsText, 10, "nobody_follows_lower"),
+        (highest_id_variants.DoesNotJoin, 5, "disagree"),
+        (highest_id_variants.FirstHeard, 5, "nobody_follows_lower"),
+        (highest_id_variants.NamesAsText, 10, "nobody_follows_lower"),
     ],
 )
 def test_highest_number_wins_only_with_every_rule(server, nodes, what):
@@ -161,7 +162,7 @@ def test_highest_number_wins_only_with_every_rule(server, nodes, what):
 
 def test_every_mutant_is_named():
     """Each has a belief and a catalogue name."""
-    for module in (highest_id.variants, ring.variants, bully.variants, bully.epochs):
+    for module in (highest_id_variants, ring_variants, bully_variants, bully.epochs):
         for mutant in module.MUTANTS:
             assert mutant.__doc__
             assert mutant.catalogue

@@ -14,6 +14,7 @@ from dslab.sim import DeterminismError
 from dslab.sim.case import at
 from dslab.view import narrate, read
 from tests.faults.stories import story_lines
+from tests.fixtures import failover_cases
 
 
 def mean(gaps):
@@ -36,7 +37,7 @@ def outcome(schedule, until=4_000, **options):
 def test_a_crash_loses_a_confirmed_order_and_a_pause_splits_the_brain(timeout):
     assert outcome(cases.ORDERS, timeout=timeout) == ("abcdef", "abcdef", "abcdef", [])
     assert outcome(cases.ORDERS, cases.CONFIRMED, timeout=timeout) == ("ab", "ab", "a", [])
-    assert outcome(cases.LOST_ORDER, timeout=timeout) == ("abdf", "ab", "adf", ["nothing_lost"])
+    assert outcome(failover_cases.LOST_ORDER, timeout=timeout) == ("abdf", "ab", "adf", ["nothing_lost"])
     assert outcome(cases.SPLIT_BRAIN, timeout=timeout) == ("abcdef", "abcde", "adf", ["one_primary"])
     assert outcome([*cases.ORDERS, at(1_201, "crash", node="n1")], timeout=timeout)[2:] == ("abdf", [])
 

@@ -13,10 +13,11 @@ from dslab.check.invariants import check_trace, first_violation
 from dslab.protocols import generals
 from dslab.sim import simulate
 from dslab.sim.case import Case
+from tests.fixtures import generals_cases, generals_questions, generals_variants
 
 TRUTH, SILENCE = "truth", "silence"
 SAYS = (TRUTH, "retreat", "attack", "dance", SILENCE)
-CASES = [case for case in vars(generals.cases).values() if isinstance(case, Case)]
+CASES = [case for case in (vars(generals.cases) | vars(generals_cases)).values() if isinstance(case, Case)]
 FAILS_WITH_THREE = generals.cases.THREE_LIEUTENANT
 
 
@@ -114,7 +115,7 @@ def test_three_generals_cannot_stand_one_traitor():
     titles = [[found and found.verdict.title for found in (
         find(generals.cluster(3, server=server), case)
         for case in (generals.cases.THREE_LIEUTENANT, generals.cases.THREE_COMMANDER))]
-        for server in (generals.General, generals.variants.ObeysInDoubt)]
+        for server in (generals.General, generals_variants.ObeysInDoubt)]
     assert titles == [["IC2: all obey a correct commander", None], [None, "IC1: all obey the same order"]]
 
 
@@ -152,12 +153,12 @@ def test_messages_equal_the_closed_form(n, m):
 # ---- cases and variants
 
 KILLED_BY = {
-    generals.variants.OneRoundLess: generals.cases.COMMANDER_LIES,
-    generals.variants.Patient: generals.cases.LATE_WORD,
-    generals.variants.TrustsNames: generals.cases.FALSE_NAME,
-    generals.variants.AsksOthersOnly: generals.cases.LIEUTENANT_LIES,
-    generals.variants.ObeysInDoubt: generals.cases.TWO_OF_SEVEN,
-    generals.variants.DoubtsAMajority: generals.cases.LIEUTENANT_LIES,
+    generals_variants.OneRoundLess: generals_cases.COMMANDER_LIES,
+    generals.variants.Patient: generals_cases.LATE_WORD,
+    generals_variants.TrustsNames: generals_cases.FALSE_NAME,
+    generals_variants.AsksOthersOnly: generals_cases.LIEUTENANT_LIES,
+    generals_variants.ObeysInDoubt: generals_cases.TWO_OF_SEVEN,
+    generals_variants.DoubtsAMajority: generals_cases.LIEUTENANT_LIES,
 }
 
 
@@ -172,7 +173,7 @@ def test_generals_keep_their_promises_where_there_are_enough(case):
         assert breaks(case, seed=seed) == (case is FAILS_WITH_THREE)
 
 
-@pytest.mark.parametrize("mutant", generals.variants.MUTANTS, ids=lambda mutant: mutant.__name__)
+@pytest.mark.parametrize("mutant", generals_variants.MUTANTS, ids=lambda mutant: mutant.__name__)
 def test_a_mutant_works_while_nobody_lies_and_breaks_in_its_case(mutant):
     assert not breaks(generals.cases.CALM, mutant)
     assert all(breaks(KILLED_BY[mutant], mutant, seed) for seed in range(1, 11))
@@ -190,7 +191,7 @@ def test_senseless_lies_are_heard_as_silence(fields):
         assert first_violation(trace, generals.ALWAYS) is None
 
 
-@pytest.mark.parametrize("question", [generals.questions.THREE, generals.questions.FOUR])
+@pytest.mark.parametrize("question", [generals_questions.THREE, generals_questions.FOUR])
 def test_questions_have_one_right_option(question):
     """And the right answer is what happens in the case."""
     ids = [option[0] for option in question["options"]]
@@ -198,6 +199,6 @@ def test_questions_have_one_right_option(question):
 
 
 def test_the_answer_about_four_generals_is_what_happens():
-    case = generals.cases.COMMANDER_LIES
+    case = generals_cases.COMMANDER_LIES
     trace = simulate(generals.cluster(4), seed=case.seed, schedule=case.schedule, until=case.until)
-    assert set(decisions(trace).values()) == {generals.questions.FOUR["right"]}
+    assert set(decisions(trace).values()) == {generals_questions.FOUR["right"]}

@@ -13,6 +13,7 @@ from dslab.protocols import kademlia
 from dslab.protocols.identifiers import identifier
 from dslab.protocols.kademlia.properties import prefix
 from dslab.sim import NodeError
+from tests.fixtures import kademlia_variants
 
 BYTE = st.integers(0, 255)
 
@@ -106,7 +107,7 @@ def test_values_survive_those_who_keep_them(seed):
 
 
 @pytest.mark.parametrize(("mutant", "wanted"), [
-    (kademlia.variants.Collects, "buckets_in_order"), (kademlia.variants.AsksOnce, "lookups_find_the_closest"),
+    (kademlia_variants.Collects, "buckets_in_order"), (kademlia.variants.AsksOnce, "lookups_find_the_closest"),
     (kademlia.variants.CountsDistance, "lookups_find_the_closest")])
 def test_every_mutant_is_found(mutant, wanted):
     schedule = [*lookups(10, 24), {"at": 3_500, "do": "join", "node": "n25", "to": "n1"},
@@ -120,7 +121,7 @@ def test_a_bucket_that_takes_the_newest_forgets_living_servers():
     schedule = [{"at": 1_000, "do": "join", "node": "n4", "to": "n1"},
                 {"at": 2_000, "do": "join", "node": "n5", "to": "n1"}]
     system = kademlia.cluster(5, positions=(0, 128, 160, 192, 224), bits=8, k=2, joined=False, refresh=None,
-                              absent=("n4", "n5"), server=kademlia.variants.NewestFirst)
+                              absent=("n4", "n5"), server=kademlia_variants.NewestFirst)
     trace = simulate(system, seed=1, schedule=schedule, until=4_000)
     assert "n5" in trace.state_at(len(trace) - 1)["n1"]["buckets"]["0"]
 

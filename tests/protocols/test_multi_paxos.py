@@ -10,6 +10,7 @@ from dslab.check.exercises.answers import find
 from dslab.check.invariants import check_trace, first_violation
 from dslab.protocols import multi_paxos, paxos
 from dslab.sim import simulate
+from tests.fixtures import multi_paxos_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 from random_consensus import multi_paxos_run
@@ -67,10 +68,10 @@ CAUGHT = [
     (multi_paxos.variants.OutOfOrder, multi_paxos.cases.HOLE, "executed_in_order"),
     (multi_paxos.variants.LeavesHoles, multi_paxos.cases.HOLE, "requests_are_answered"),
     (multi_paxos.variants.OwnCommands, multi_paxos.cases.TAKEOVER, "slot_agreement"),
-    (multi_paxos.variants.Hasty, multi_paxos.cases.LATE_ACCEPT, "slot_agreement"),
+    (multi_paxos_variants.Hasty, multi_paxos.cases.LATE_ACCEPT, "slot_agreement"),
     (multi_paxos.variants.Forgetful, multi_paxos.cases.RESTARTED, "slot_agreement"),
-    (multi_paxos.variants.TrustsIndex, multi_paxos.cases.STALE_SLOT, "learners_agree"),
-    (multi_paxos.variants.FrontEndTable, multi_paxos.cases.LOST_REPLY, "at_most_once"),
+    (multi_paxos_variants.TrustsIndex, multi_paxos.cases.STALE_SLOT, "learners_agree"),
+    (multi_paxos_variants.FrontEndTable, multi_paxos.cases.LOST_REPLY, "at_most_once"),
 ]
 
 
@@ -84,7 +85,7 @@ def test_without_a_rule_its_case_breaks(server, case, name):
 
 
 def test_every_mutant_has_a_case():
-    assert tuple(server for server, _, _ in CAUGHT) == multi_paxos.variants.MUTANTS
+    assert tuple(server for server, _, _ in CAUGHT) == multi_paxos_variants.MUTANTS
 
 
 def test_a_hole_is_filled_with_a_no_op():

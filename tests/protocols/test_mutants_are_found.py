@@ -13,6 +13,7 @@ import pytest
 
 from dslab import explore
 from dslab.protocols import paxos, raft, two_phase_commit
+from tests.fixtures import paxos_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 
@@ -135,7 +136,7 @@ def small_right(attempt, small):
 @pytest.mark.parametrize("name", SEARCHED)
 def test_a_search_finds_the_mutant(name):
     """Two proposers with one ballot each, three acceptors; the way is a shortest one."""
-    mutant = next(cls for cls in paxos.variants.MUTANTS if cls.__name__ == name)
+    mutant = next(cls for cls in paxos_variants.MUTANTS if cls.__name__ == name)
     found = explore(paxos.cluster(proposers=2, acceptors=3, ballots=1, **paxos.variants.roles(mutant)), timeouts=None)
     assert (found.verdict.name, len(found.case.schedule)) == SEARCHED[name]
 

@@ -11,6 +11,7 @@ from dslab.check.exercises.answers import find
 from dslab.check.invariants import check_trace, first_violation
 from dslab.protocols import paxos
 from dslab.sim import simulate
+from tests.fixtures import paxos_cases, paxos_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 from random_consensus import paxos_run
@@ -66,14 +67,14 @@ def test_paxos_is_safe_in_every_case(case):
 CAUGHT = [
     (paxos.variants.OwnValue, paxos.cases.OWN_MIND, "agreement"),
     (paxos.variants.Silent, paxos.cases.OWN_MIND, "agreement"),
-    (paxos.variants.CommonestValue, paxos.cases.COMMONEST, "agreement"),
+    (paxos_variants.CommonestValue, paxos.cases.COMMONEST, "agreement"),
     (paxos.variants.Hasty, paxos.cases.LATE_ACCEPT, "agreement"),
     (paxos.variants.LocalBallots, paxos.cases.SAME_NUMBER, "one_value_per_ballot"),
     (paxos.variants.Forgetful, paxos.cases.RESTARTED_ACCEPTOR, "agreement"),
-    (paxos.variants.DecidesOnTimeout, paxos.cases.PATIENCE, "learners_agree"),
+    (paxos_variants.DecidesOnTimeout, paxos.cases.PATIENCE, "learners_agree"),
     (paxos.variants.HalfIsEnough, paxos.cases.TWO_HALVES, "learners_agree"),
-    (paxos.variants.WaitsForAll, paxos.cases.ONE_DOWN, "not yet"),
-    (paxos.variants.Freezing, paxos.cases.SPLIT, "not yet"),
+    (paxos_variants.WaitsForAll, paxos.cases.ONE_DOWN, "not yet"),
+    (paxos_variants.Freezing, paxos.cases.SPLIT, "not yet"),
 ]
 
 
@@ -86,7 +87,7 @@ def test_without_a_rule_its_case_breaks(mutant, case, name):
 
 def test_every_mutant_has_a_case():
     """NoBackOff has the case of servers that play all roles."""
-    assert {mutant for mutant, _, _ in CAUGHT} | {paxos.variants.NoBackOff} == set(paxos.variants.MUTANTS)
+    assert {mutant for mutant, _, _ in CAUGHT} | {paxos_variants.NoBackOff} == set(paxos_variants.MUTANTS)
 
 
 def test_two_proposers_duel_for_any_number_of_rounds():
@@ -103,14 +104,14 @@ def test_two_proposers_duel_for_any_number_of_rounds():
 @pytest.mark.parametrize("seed", range(20))
 def test_a_random_back_off_ends_the_duel(seed):
     """The same two servers: at once again never ends, a random pause does."""
-    case = paxos.cases.TWO_AT_ONCE._replace(seed=seed)
+    case = paxos_cases.TWO_AT_ONCE._replace(seed=seed)
     assert find(paxos.cluster(3, clients=2), case) is None
-    broken = find(paxos.cluster(3, clients=2, server=paxos.variants.NoBackOff), case)
+    broken = find(paxos.cluster(3, clients=2, server=paxos_variants.NoBackOff), case)
     assert broken.verdict.name == "requests_are_answered"
     assert broken.trace.state_at(len(broken.trace) - 1)["n1"]["ballot"][0] > 100
 
 
-@pytest.mark.parametrize("mutant", paxos.variants.MUTANTS)
+@pytest.mark.parametrize("mutant", paxos_variants.MUTANTS)
 def test_variants_work_while_one_proposes(mutant):
     """A mistake that shows at once teaches nothing."""
     trace = simulate(paxos.cluster(3, server=mutant), seed=1, until=1_000,

@@ -17,11 +17,12 @@ from dslab.protocols import pbft
 from dslab.sim import Trace, simulate
 from dslab.sim.case import Case
 from dslab.sim.schedule import check_schedule, dumps, loads
+from tests.fixtures import pbft_cases, pbft_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 import random_byzantine
 
-CASES = [case for case in vars(pbft.cases).values() if isinstance(case, Case)]
+CASES = [case for case in (vars(pbft.cases) | vars(pbft_cases)).values() if isinstance(case, Case)]
 REQUEST = {"at": 10, "do": "request", "command": "x=1"}
 
 
@@ -184,15 +185,15 @@ def test_the_primary_waits_at_the_high_mark():
 
 KILLED_BY = {
     pbft.variants.MajorityQuorum: (pbft.cases.ONE_MORE_NODE, "Prepared agree"),
-    pbft.variants.HalfQuorum: (pbft.cases.HALF_AND_HALF, "Prepared agree"),
-    pbft.variants.WaitsForAll: (pbft.cases.ONE_SILENT, "Requests are answered"),
+    pbft_variants.HalfQuorum: (pbft.cases.HALF_AND_HALF, "Prepared agree"),
+    pbft_variants.WaitsForAll: (pbft_cases.ONE_SILENT, "Requests are answered"),
     pbft.variants.CountsVoices: (pbft.cases.TWO_STORIES, "Prepared agree"),
-    pbft.variants.CommitsOnWeak: (pbft.cases.HASTY, "One request per number"),
+    pbft_variants.CommitsOnWeak: (pbft.cases.HASTY, "One request per number"),
     pbft.variants.FreshViews: (pbft.cases.PRIMARY_CRASHES, "One request per number"),
     pbft.variants.TrustsNewPrimary: (pbft.cases.NEW_PRIMARY_LIES, "One request per number"),
-    pbft.variants.AcceptsAnyProposal: (pbft.cases.STOLEN_NUMBERS, "Only the primary proposes"),
-    pbft.variants.RunsAtOnce: (pbft.cases.GAP, "Same state"),
-    pbft.variants.TrustsAnyCheckpoint: (pbft.cases.FALSE_CHECKPOINT, "Requests are answered"),
+    pbft_variants.AcceptsAnyProposal: (pbft_cases.STOLEN_NUMBERS, "Only the primary proposes"),
+    pbft.variants.RunsAtOnce: (pbft_cases.GAP, "Same state"),
+    pbft_variants.TrustsAnyCheckpoint: (pbft_cases.FALSE_CHECKPOINT, "Requests are answered"),
     pbft.variants.BelievesFirst: (pbft.cases.FALSE_ANSWER, "Answers are true"),
 }
 
@@ -209,12 +210,12 @@ def test_pbft_keeps_its_promises_in_every_case_but_two_liars(case):
 
 
 def test_every_mutant_has_its_case():
-    assert set(KILLED_BY) == set(pbft.variants.MUTANTS)
-    assert all(mutant.catalogue and mutant.__doc__ for mutant in pbft.variants.MUTANTS)
+    assert set(KILLED_BY) == set(pbft_variants.MUTANTS)
+    assert all(mutant.catalogue and mutant.__doc__ for mutant in pbft_variants.MUTANTS)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("mutant", pbft.variants.MUTANTS, ids=lambda mutant: mutant.__name__)
+@pytest.mark.parametrize("mutant", pbft_variants.MUTANTS, ids=lambda mutant: mutant.__name__)
 def test_a_mutant_works_while_nothing_fails_and_breaks_in_its_case(mutant):
     """At ten seeds: the schedule alone does it."""
     part = {"client" if issubclass(mutant, pbft.Client) else "server": mutant}
@@ -224,15 +225,15 @@ def test_a_mutant_works_while_nothing_fails_and_breaks_in_its_case(mutant):
 
 
 FOUND_AT = {     # the first seed whose random plot breaks the variant; see random_byzantine.caught_at
-    pbft.variants.MajorityQuorum: 25, pbft.variants.HalfQuorum: 22, pbft.variants.WaitsForAll: 2,
-    pbft.variants.CountsVoices: 22, pbft.variants.CommitsOnWeak: 226, pbft.variants.FreshViews: 2,
-    pbft.variants.TrustsNewPrimary: 250, pbft.variants.AcceptsAnyProposal: 334, pbft.variants.RunsAtOnce: 0,
-    pbft.variants.TrustsAnyCheckpoint: 5, pbft.variants.BelievesFirst: 3,
+    pbft.variants.MajorityQuorum: 25, pbft_variants.HalfQuorum: 22, pbft_variants.WaitsForAll: 2,
+    pbft.variants.CountsVoices: 22, pbft_variants.CommitsOnWeak: 226, pbft.variants.FreshViews: 2,
+    pbft.variants.TrustsNewPrimary: 250, pbft_variants.AcceptsAnyProposal: 334, pbft.variants.RunsAtOnce: 0,
+    pbft_variants.TrustsAnyCheckpoint: 5, pbft.variants.BelievesFirst: 3,
 }
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("mutant", pbft.variants.MUTANTS, ids=lambda mutant: mutant.__name__)
+@pytest.mark.parametrize("mutant", pbft_variants.MUTANTS, ids=lambda mutant: mutant.__name__)
 def test_random_plots_find_every_mutant_and_nothing_in_pbft(mutant):
     """The schedule is random, has at most 15 actions, and the unmutated protocol survives it."""
     seed, nodes = FOUND_AT[mutant], 5 if mutant is pbft.variants.MajorityQuorum else 4

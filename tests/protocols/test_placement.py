@@ -16,6 +16,7 @@ from dslab.protocols import consistent_hashing, hash_table
 from dslab.protocols.consistent_hashing import cases, placement, variants
 from dslab.protocols.identifiers import identifier
 from dslab.sim import NodeError, ScheduleError
+from tests.fixtures.consistent_hashing_variants import NextPoints, NoWrap
 
 KEYS = [identifier(f"key {i}", 32) for i in range(20_000)]
 FIVE, EIGHT = ([f"n{i}" for i in range(1, n + 1)] for n in (5, 8))
@@ -108,10 +109,10 @@ def test_keys_move_spread_and_survive(case):
 
 @pytest.mark.parametrize(("mutant", "case", "wanted"), [
     (variants.Modulo, cases.ONE_MORE, "few_keys_move"), (variants.OnePoint, cases.CROWDED, "loads_are_even"),
-    (variants.NoWrap, cases.ONE_MORE, "unanswered"), (variants.NextPoints, cases.TWO_HOSTS, "copies_on_distinct_hosts"),
+    (NoWrap, cases.ONE_MORE, "unanswered"), (NextPoints, cases.TWO_HOSTS, "copies_on_distinct_hosts"),
 ], ids=lambda value: getattr(value, "__name__", ""))
 def test_every_mutant_is_found_by_the_case_of_its_belief(mutant, case, wanted):
-    assert wanted in judged(case, mutant)[0] and mutant.catalogue == case.catalogue or mutant is variants.NoWrap
+    assert wanted in judged(case, mutant)[0] and mutant.catalogue == case.catalogue or mutant is NoWrap
 
 
 @pytest.mark.parametrize("seed", range(6))

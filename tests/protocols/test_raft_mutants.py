@@ -5,10 +5,11 @@ import pytest
 from dslab.check.exercises.answers import find
 from dslab.protocols import raft
 from dslab.sim import simulate
+from tests.fixtures import raft_cases, raft_variants
 
 CASES = {
     case.name: case
-    for module in (raft.cases, raft.steps_cases)
+    for module in (raft.cases, raft_cases, raft.steps_cases)
     for case in vars(module).values()
     if isinstance(case, raft.cases.Case)
 }
@@ -40,7 +41,7 @@ def broken(case, server=raft.Server):
     return found and found.verdict.title
 
 
-@pytest.mark.parametrize("mutant", raft.variants.MUTANTS, ids=lambda cls: cls.__name__)
+@pytest.mark.parametrize("mutant", raft_variants.MUTANTS, ids=lambda cls: cls.__name__)
 def test_each_mutant_is_shown_by_a_short_case_of_its_own(mutant):
     """The case names the same misconception, takes at most 15 actions, and does nothing to Raft."""
     name, title = SHOWN_BY[mutant.__name__]
@@ -50,7 +51,7 @@ def test_each_mutant_is_shown_by_a_short_case_of_its_own(mutant):
     assert case.catalogue == mutant.catalogue and len(case.schedule) <= 15
 
 
-@pytest.mark.parametrize("mutant", raft.variants.MUTANTS, ids=lambda cls: cls.__name__)
+@pytest.mark.parametrize("mutant", raft_variants.MUTANTS, ids=lambda cls: cls.__name__)
 def test_each_mutant_works_while_nothing_fails(mutant):
     assert broken(raft.cases.CALM, mutant) is None
 
@@ -65,7 +66,7 @@ def test_raft_serves_its_clients_in_every_case(case):
                                   "reissued"])
 def test_a_case_depends_on_its_schedule_and_not_on_luck(name):
     """At ten seeds the mutant breaks and Raft does not."""
-    mutant = next(cls for cls in raft.variants.MUTANTS if SHOWN_BY[cls.__name__][0] == name)
+    mutant = next(cls for cls in raft_variants.MUTANTS if SHOWN_BY[cls.__name__][0] == name)
     for seed in range(1, 11):
         case = CASES[name]._replace(seed=seed)
         assert broken(case, mutant) == SHOWN_BY[mutant.__name__][1], seed
@@ -75,7 +76,7 @@ def test_a_case_depends_on_its_schedule_and_not_on_luck(name):
 def test_lesson_script_4_is_repaired_by_an_entry_of_the_own_term():
     """The script's last step: with it on n1, n2 and n3, n5 gets only n4's vote and its own, and nothing is lost."""
     for seed in range(1, 11):
-        case = raft.cases.FIGURE_8_REPAIRED._replace(seed=seed)
+        case = raft_cases.FIGURE_8_REPAIRED._replace(seed=seed)
         for server in (raft.Server, raft.variants.CommitsAnyTerm):
             assert broken(case, server) is None, seed
         system = raft.cluster(case.nodes, clients=case.clients)

@@ -20,6 +20,7 @@ from dslab.protocols.quorum import abd, storms
 from dslab.sim import Client, NodeError, ScheduleError
 from dslab.sim.case import Case
 from dslab.sim.user_warnings import deliberately
+from tests.fixtures import dynamo_variants, primary_backup_cases, primary_backup_variants, quorum_cases, quorum_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 
@@ -35,44 +36,44 @@ TWINS = {"writing": "written", "reading": "read", "repairing": "repaired", "rest
 # every case: who keeps all promises in it, and which mutant breaks which
 SHOWN = [
     (quorum.cases.HALF_WRITTEN, abd.cluster, {"server": quorum.variants.NeverRepairs}, "reads_never_go_back"),
-    (quorum.cases.HALF_WRITTEN, abd.cluster, {"server": quorum.variants.RepairsLater}, "reads_never_go_back"),
+    (quorum.cases.HALF_WRITTEN, abd.cluster, {"server": quorum_variants.RepairsLater}, "reads_never_go_back"),
     (quorum.cases.HALF_WRITTEN, abd.cluster, {"server": quorum.Replica}, "reads_never_go_back"),
     (quorum.cases.UNKNOWN_WRITE, partial(quorum.variants.believing, client=quorum.Customer, tries=1),
      {"client": quorum.variants.BelievesFailure}, "not_written_is_not_read"),
     (quorum.cases.SLOW_CLOCK, abd.cluster, {"server": quorum.variants.WallClock}, "writes_are_newer"),
     (quorum.cases.HOMES_CUT_OFF, quorum.handoff.cluster, {"server": quorum.handoff.Sloppy},
      "what_is_acknowledged_is_stored"),
-    (quorum.cases.BOUNCING, quorum.sessions.cluster, {"client": quorum.sessions.Forgetful}, "no_client_goes_back"),
+    (quorum_cases.BOUNCING, quorum.sessions.cluster, {"client": quorum.sessions.Forgetful}, "no_client_goes_back"),
     (quorum.cases.TWO_CARTS, dynamo.cluster, {"server": dynamo.variants.LastWriterWins}, CARTS_STAY),
-    (quorum.cases.TWO_CARTS, dynamo.cluster, {"server": dynamo.variants.ComparesTuples}, CARTS_STAY),
+    (quorum.cases.TWO_CARTS, dynamo.cluster, {"server": dynamo_variants.ComparesTuples}, CARTS_STAY),
     (quorum.cases.TWO_CARTS, dynamo.cluster, {"server": dynamo.variants.ComparesSums}, CARTS_STAY),
     (quorum.cases.TWO_CARTS, dynamo.cluster, {"client": dynamo.variants.TakesOne}, CARTS_STAY),
     (quorum.cases.SAME_DOOR, dynamo.cluster, {"server": dynamo.variants.CountsByServer}, CARTS_STAY),
     (quorum.cases.FAST_CLOCK, dynamo.cluster, {"server": dynamo.variants.LastWriterWins}, CARTS_STAY),
-    (quorum.steps_cases.LATE_REPLICA, abd.cluster, {"server": quorum.variants.FollowerReads}, "reads_are_fresh"),
-    (primary_backup.cases.STILL_PRIMARY, primary_backup.cluster, {"server": primary_backup.variants.ReadsAlone},
+    (quorum.steps_cases.LATE_REPLICA, abd.cluster, {"server": quorum_variants.FollowerReads}, "reads_are_fresh"),
+    (primary_backup_cases.STILL_PRIMARY, primary_backup.cluster, {"server": primary_backup.variants.ReadsAlone},
      "linearizable"),
-    (primary_backup.cases.ACKNOWLEDGED_AND_GONE, primary_backup.cluster,
+    (primary_backup_cases.ACKNOWLEDGED_AND_GONE, primary_backup.cluster,
      {"server": primary_backup.variants.AnswersFirst}, "the_backup_is_ahead"),
-    (primary_backup.cases.EMPTY_BACKUP, primary_backup.cluster, {"service": primary_backup.variants.PromotesAtOnce},
+    (primary_backup_cases.EMPTY_BACKUP, primary_backup.cluster, {"service": primary_backup.variants.PromotesAtOnce},
      "linearizable"),
-    (primary_backup.cases.STILL_TAIL, chain.cluster, {"server": primary_backup.variants.TrustsItself}, "linearizable"),
-    (primary_backup.cases.HEAD_FAILS, chain.cluster, {"server": primary_backup.variants.HeadAnswers}, "linearizable"),
-    (primary_backup.cases.MIDDLE_FAILS, chain.cluster, {"server": primary_backup.variants.ForgetsSent},
+    (primary_backup_cases.STILL_TAIL, chain.cluster, {"server": primary_backup.variants.TrustsItself}, "linearizable"),
+    (primary_backup_cases.HEAD_FAILS, chain.cluster, {"server": primary_backup.variants.HeadAnswers}, "linearizable"),
+    (primary_backup_cases.MIDDLE_FAILS, chain.cluster, {"server": primary_backup.variants.ForgetsSent},
      "requests_are_answered"),
-    (primary_backup.cases.TAIL_FAILS, chain.cluster, {}, ""),
-    (primary_backup.cases.READ_IN_THE_MIDDLE, chain.cluster, {"server": primary_backup.variants.AnyoneReads},
+    (primary_backup_cases.TAIL_FAILS, chain.cluster, {}, ""),
+    (primary_backup_cases.READ_IN_THE_MIDDLE, chain.cluster, {"server": primary_backup.variants.AnyoneReads},
      "linearizable"),
 ]
 # a storm that each mutant does not survive, though its protocol does
 FOUND = {
-    quorum.variants.RepairsLater: ("abd", 216), quorum.variants.NeverRepairs: ("abd", 12),
-    quorum.variants.FollowerReads: ("abd", 0), quorum.variants.HalfAndHalf: ("abd", 3),
-    quorum.variants.LocalVersions: ("abd", 0), quorum.variants.WallClock: ("abd", 54),
-    quorum.variants.Nameless: ("abd", 0), quorum.variants.ForgetsWhatItGave: ("abd", 0),
+    quorum_variants.RepairsLater: ("abd", 216), quorum.variants.NeverRepairs: ("abd", 12),
+    quorum_variants.FollowerReads: ("abd", 0), quorum_variants.HalfAndHalf: ("abd", 3),
+    quorum_variants.LocalVersions: ("abd", 0), quorum.variants.WallClock: ("abd", 54),
+    quorum_variants.Nameless: ("abd", 0), quorum_variants.ForgetsWhatItGave: ("abd", 0),
     quorum.variants.StoresWhatComes: ("abd", 0), quorum.variants.Volatile: ("abd", 0),
     quorum.variants.EveryTryIsNew: ("abd", 12), dynamo.variants.LastWriterWins: ("dynamo", 0),
-    dynamo.variants.ComparesTuples: ("dynamo", 0), dynamo.variants.ComparesSums: ("dynamo", 0),
+    dynamo_variants.ComparesTuples: ("dynamo", 0), dynamo.variants.ComparesSums: ("dynamo", 0),
     dynamo.variants.CountsByServer: ("dynamo", 2), dynamo.variants.TakesOne: ("dynamo", 0),
     quorum.handoff.Sloppy: ("quorum.handoff", 8), quorum.sessions.Forgetful: ("quorum.sessions", 3),
     primary_backup.variants.ReadsAlone: ("primary_backup", 150),
@@ -81,7 +82,7 @@ FOUND = {
     primary_backup.variants.TrustsItself: ("chain", 0), primary_backup.variants.HeadAnswers: ("chain", 2),
     primary_backup.variants.AnyoneReads: ("chain", 0), primary_backup.variants.ForgetsSent: ("chain", 0),
 }
-LINKS = {quorum.variants.RepairsLater: {"latency": (5, 15)}}
+LINKS = {quorum_variants.RepairsLater: {"latency": (5, 15)}}
 READ_TWICE = [{"command": "x=1", "to": "n1"}, {"command": "x", "to": "n2", "client": "c2"},
               {"command": "x", "to": "n3", "client": "c2"}]
 
@@ -145,7 +146,7 @@ def test_a_sloppy_quorum_is_stale_until_the_hand_off():
 
 def test_a_client_bounces_back_without_a_token():
     """S10: 5, 3, 5; with the versions that it has seen it waits until a replica has as much."""
-    case = quorum.cases.BOUNCING
+    case = quorum_cases.BOUNCING
     def reads(**part):
         trace = simulate(quorum.sessions.cluster(3, clients=2, **part), seed=case.seed, schedule=case.schedule,
                          until=case.until)
@@ -284,7 +285,7 @@ def test_a_storm_finds_the_mutant(mutant):
                                   "Volatile", "EveryTryIsNew"])
 def test_what_is_left_of_a_storm_is_short(name):
     """At most 15 actions; the others are shown by a case that is no longer."""
-    mutant = getattr(quorum.variants, name)
+    mutant = next(mutant for mutant in quorum_variants.MUTANTS if mutant.__name__ == name)
     case = random_storage.case_for(*FOUND[mutant])
     wrong, right = (random_storage.system_for("abd", case, server=cls).expecting(linearizable())
                     for cls in (mutant, abd.Server))
@@ -295,8 +296,8 @@ def test_what_is_left_of_a_storm_is_short(name):
 
 def test_every_mutant_is_in_the_table():
     """A new one needs a storm that finds it, and a catalogue entry."""
-    every = [*quorum.variants.MUTANTS, *dynamo.variants.MUTANTS, *quorum.handoff.MUTANTS, *quorum.sessions.MUTANTS,
-             *primary_backup.variants.MUTANTS]
+    every = [*quorum_variants.MUTANTS, *dynamo_variants.MUTANTS, *quorum.handoff.MUTANTS, *quorum.sessions.MUTANTS,
+             *primary_backup_variants.MUTANTS]
     assert set(every) == set(FOUND) and all(mutant.catalogue and mutant.__doc__ for mutant in every)
 
 

@@ -8,6 +8,7 @@ from dslab.sim.case import at
 from dslab.view import narrate, read, scene_at
 from dslab.view.picture import cluster
 from dslab.view.words import plain_text
+from tests.fixtures import raft_membership_cases
 
 
 def told(module, case):
@@ -36,7 +37,7 @@ def test_the_picture_has_one_block_for_a_snapshot():
 
 def test_the_majority_is_that_of_the_configuration():
     """Three of five servers vote at first; then old and new majorities count; then the new ones alone."""
-    lines = told(raft.membership, raft.membership_cases.LEADER_LEAVES)
+    lines = told(raft.membership, raft_membership_cases.LEADER_LEAVES)
     assert any(line.startswith("n1 wins term 1 with 2 of 3 votes") for line in lines)
     assert any("majorities of the old and the new servers" in line for line in lines)
     assert "n1 steps down | It is not a member of the new configuration." in lines

@@ -8,6 +8,7 @@ from dslab.protocols.identifiers import identifier
 from dslab.sim.case import at
 from dslab.view import narrate, read
 from dslab.view.words import number_word, plain_text
+from tests.fixtures import bully_cases
 
 
 def told(system, schedule=(), seed=1, until=600):
@@ -16,7 +17,7 @@ def told(system, schedule=(), seed=1, until=600):
 
 
 def test_an_epoch_is_not_called_a_term():
-    case = bully.cases.SLOW_ANSWER
+    case = bully_cases.SLOW_ANSWER
     text = told(bully.epochs.cluster(5, clients=2), case.schedule, case.seed)
     assert "epoch 2" in text and not re.search("term|configuration|Nothing has happened", text)
 

@@ -1,23 +1,8 @@
-"""Questions to answer before a run is shown, as in `Prediction(**CRASHED_OWNER)`."""
+"""Questions to answer before a run is shown, as in `Prediction(**HERD_WAKES)`."""
 
 from __future__ import annotations
 
 _AT_THE_END = 60_000  # ms; a real run has no fixed length
-
-CRASHED_OWNER = {
-    "question": "c1 holds the lock, and c2 is waiting. Now c1's process is killed. When does c2 get the lock?",
-    "options": [
-        ("at-once", "At once, because c1's connection closes.",
-         "It does close at once, but c1 might reconnect, so ZooKeeper keeps its session and its node.", "L3"),
-        ("session", "After a few seconds, because c1 stays silent.",
-         "ZooKeeper can't tell a crash from a broken connection, so it ends the session only after a timeout."),
-        ("never", "Never, because c1 can't delete its node now.",
-         "That is true of an ordinary node, but this one is ephemeral, so ZooKeeper deletes it when c1's session "
-         "ends."),
-    ],
-    "right": "session",
-    "reveal": _AT_THE_END, "shuffle": True,
-}
 
 WAKE_UPS = {
     "question": "c1 holds the lock, and four other clients watch /lock. Each of them will get the lock once. "
@@ -31,34 +16,6 @@ WAKE_UPS = {
          "A watch fires only once. A client that has had the lock doesn't set a new one, so it is not woken again."),
     ],
     "right": "sum",
-    "reveal": _AT_THE_END, "shuffle": True,
-}
-
-TWO_SERVERS = {
-    "question": "c1 changes the price from 10 to 12, and ZooKeeper confirms it. Immediately afterwards, c2 reads the "
-                "price from the slow follower. What does c2 get?",
-    "options": [
-        ("new", "12, at once.",
-         "The change was confirmed once a majority had it, but c2's server was not part of that majority.", "L1"),
-        ("late", "12, after a wait.",
-         "A follower doesn't consult the leader before a read, so it doesn't know of anything to wait for.", "L1"),
-        ("old", "10, at once.",
-         "Each server answers reads from its own replica, which is fast but may return stale data."),
-        ("error", "An error.",
-         "The slow follower is still connected to the leader, so it keeps answering its clients."),
-    ],
-    "right": "old",
-    "reveal": _AT_THE_END, "shuffle": True,
-}
-
-TWO_CRASHES = {
-    "question": "For five seconds, only one server is running. c1's timeout is four seconds. What happens to /lock?",
-    "options": [
-        ("leader", "It is lost with the first leader.", "A quorum has stored the session and its node."),
-        ("expired", "The last server deletes it after the timeout.", "Only a leader ends sessions, and there is none."),
-        ("kept", "It still belongs to c1 when the service is back.", "The new leader restarts c1's timeout."),
-    ],
-    "right": "kept",
     "reveal": _AT_THE_END, "shuffle": True,
 }
 

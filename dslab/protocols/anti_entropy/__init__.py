@@ -11,7 +11,6 @@ from . import (
     questions,
     rumour_steps,
     rumours,
-    variants,
 )
 from .protocol import *
 

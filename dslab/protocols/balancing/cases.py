@@ -1,37 +1,19 @@
-"""Four services in trouble: a slow server, old reports, a popular video, and a lost database."""
+"""Three services in trouble: old reports, a popular video, and a lost database."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from dslab.sim import DslabError
 from dslab.sim.case import at
 
 from . import caches, health
-from .policies import Policy, better_of_two, first, least_loaded
-from .protocol import Balancer, service
+from .policies import Policy
+from .protocol import service
 from .runs import Run, run
-from .variants import ByReports, CommonQueue, InTurn, Reporting
+from .variants import ByReports, Reporting
 
-RULES = {       # by HAProxy's names
-    "roundrobin": ("Round robin", InTurn, first),
-    "random(1)": ("Random choice", Balancer, first),
-    "random(2)": ("Better of two", Balancer, better_of_two),
-    "leastconn": ("Fewest connections", InTurn, least_loaded),
-    "roundrobin, maxconn 1": ("One common queue", CommonQueue, first),
-}
 REPORTS_MS, VIDEOS_MS, SHOP_MS = 30_000, 6_000, 8_000       # for how long the users send
 SHOP_SERVERS, PATIENCE = 6, 500
-
-
-def one_slow(rule: str = "roundrobin", *, rate: float = 90, slow_ms: float = 50, seconds: float = 15,
-             seed: int = 1) -> Run:
-    """s1 and s2 need 10 ms for each request, and s3 needs `slow_ms`."""
-    if rule not in RULES:
-        raise DslabError(f"There is no rule {rule!r}. Choose one of {list(RULES)}.")
-    title, balancer, policy = RULES[rule]
-    system = service((10, 10, slow_ms), policy, balancer=balancer, rate=rate, duration=1000 * seconds, equal_sizes=True)
-    return run(system, title, seed=seed)
 
 
 def old_reports(policy: Policy, *, every: float = 1_000, slow: int = 0, seed: int = 1) -> Run:

@@ -5,13 +5,6 @@ from __future__ import annotations
 from . import protocol as bully
 
 
-class Impatient(bully.Server):
-    """Who lives answers within a few ms (instead of within twice the longest latency)."""
-
-    catalogue = "C1"
-    answer = 12
-
-
 class WaitsForEver(bully.Server):
     """Who has answered will lead (instead of: it may die before it says so)."""
 
@@ -22,17 +15,6 @@ class WaitsForEver(bully.Server):
             self.cancel_timer("answer")
 
 
-class ComesBackQuietly(bully.Server):
-    """Who comes back finds a leader in office and follows (instead of calling an election)."""
-
-    catalogue = "C1"
-
-    def on_start(self):
-        again, self.started = self.started, False
-        super().on_start()
-        self.started = again or self.started
-
-
 class AnswersOnly(bully.Server):
     """To answer is enough, the lower one can go on by itself (instead of taking over)."""
 
@@ -40,6 +22,3 @@ class AnswersOnly(bully.Server):
 
     def on_election(self, sender, m):
         self.send(sender, bully.Answer())
-
-
-MUTANTS = (Impatient, WaitsForEver, ComesBackQuietly, AnswersOnly)

@@ -21,22 +21,6 @@ class SkipsAuthor(Peer):
         return all(needed <= self.clock[i] for i, needed in enumerate(stamp) if i != author)
 
 
-class WantsSameWindow(Peer):
-    """Waits for the very window that the author had, which never comes after a concurrent message."""
-
-    def ready(self, stamp: list[int], author: int) -> bool:
-        return [needed - (i == author) for i, needed in enumerate(stamp)] == self.clock
-
-
-class ComparesSums(Peer):
-    """Waits for as many messages as the author had seen, whichever they are."""
-
-    catalogue = "F10"
-
-    def ready(self, stamp: list[int], author: int) -> bool:
-        return sum(stamp) - 1 <= sum(self.clock)
-
-
 class LooksOnce(Peer):
     """Goes through the held messages only once, although a later one can make an earlier one ready."""
 
@@ -45,6 +29,3 @@ class LooksOnce(Peer):
             if self.ready(line.stamp, self.members.index(line.author)):
                 self.held.remove(line)
                 self.show(line)
-
-
-MUTANTS = (ByAuthor, SkipsAuthor, WantsSameWindow, ComparesSums, LooksOnce)

@@ -4,25 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-# For cluster().
-WHICH_MOMENT: dict[str, Any] = {
-    "question": "n1 starts the snapshot and then pays 10 to n3. Next, before any marker arrives, n2 pays 20 to n1. "
-                "Each bank records a balance. When did the banks have these three balances at the same time?",
-    "options": [
-        ("start", "When n1 started the snapshot.",
-         "The banks record 100, 80 and 100, but when n1 started, n2 still had 100.", "F16"),
-        ("end", "When the last bank recorded its balance.",
-         "The banks record 100, 80 and 100, but by the time the last one did so, n1 had only 90.", "F16"),
-        ("between", "At some moment during the snapshot.",
-         "The banks record 100, 80 and 100, but n1 dropped to 90 before n2 dropped to 80.", "F16"),
-        ("never", "At no point in this run.",
-         "The banks record 100, 80 and 100, but n1 never had 100 while n2 had 80. The total is still 300, because the "
-         "snapshot includes the transfer of 20 that was in transit."),
-    ],
-    "right": "never",
-    "reveal": 300, "shuffle": True,
-}
-
 WHICH_BALANCES: dict[str, Any] = {
     "question": "n1 starts the snapshot and then pays 10 to n3. Next, before any marker arrives, n2 pays 20 to n1. "
                 "Which balances do n1, n2 and n3 record?",

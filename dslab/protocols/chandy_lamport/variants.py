@@ -29,13 +29,6 @@ class LateMarkers(Server):
         self.broadcast(Marker())
 
 
-class RecordsFromTheStart(Server):
-    """Also counts money as on its way that arrived before it recorded its balance."""
-
-    def records_link(self, sender: str) -> bool:
-        return sender in self.waiting
-
-
 class RecordsUntilLastMarker(Server):
     """Goes on recording all links until it has every marker."""
 
@@ -51,6 +44,3 @@ class RecordsAgain(Server):
     def on_marker(self, sender: str, m: Marker) -> None:
         super().on_marker(sender, m)
         self.recorded = self.balance
-
-
-MUTANTS = (BalancesOnly, LateMarkers, RecordsFromTheStart, RecordsUntilLastMarker, RecordsAgain)

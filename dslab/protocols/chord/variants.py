@@ -68,15 +68,6 @@ class NoWrap(chord.Server):
         return self.position < self.position_of(name) < key
 
 
-class AtTheKey(chord.Server):
-    """A server at the key comes before it (instead of owning it)."""
-
-    catalogue = "S13"
-
-    def precedes(self, name, key):
-        return super().precedes(name, key) or self.position_of(name) == key
-
-
 class FingersOnly(chord.Server):
     """Fingers are what finds things, so fingers are what must be repaired (and successors are not)."""
 
@@ -88,15 +79,6 @@ class FingersOnly(chord.Server):
             self.notify_successor()
 
 
-class SuccessorsOnly(chord.Server):
-    """The successor is right, so it will do (instead of the last finger before the key)."""
-
-    catalogue = "S14"
-
-    def closest_preceding_node(self, key, avoid=()):
-        return next((name for name in self.successors[:1] if name not in avoid and self.precedes(name, key)), self.id)
-
-
 class NearestFinger(chord.Server):
     """The first finger that leads towards the key is a safe choice (instead of the last before it)."""
 
@@ -105,47 +87,3 @@ class NearestFinger(chord.Server):
     def closest_preceding_node(self, key, avoid=()):
         return next((name for _, name in self.fingers
                      if name is not None and name not in avoid and self.precedes(name, key)), self.id)
-
-
-class Unnoticed(chord.Server):
-    """Who knows its successor is in the ring (and need not tell it)."""
-
-    catalogue = "S14"
-
-    def notify_successor(self):
-        """Says nothing."""
-
-
-class FirstComeFirst(chord.Server):
-    """Who has a predecessor needs no other (even if somebody joins in between)."""
-
-    catalogue = "S14"
-
-    def notify(self, name):
-        self.predecessor = self.predecessor or name
-
-
-class OneSuccessor(chord.Server):
-    """One successor is enough to go round the ring (instead of a list of them)."""
-
-    catalogue = "S14"
-
-    def adopt_list(self, names):
-        super().adopt_list(names[:1])
-
-
-class KeepsItsKeys(chord.Server):
-    """Keys stay where they were written (instead of moving to who joins)."""
-
-    catalogue = "S11"
-
-    def owe(self, to, low, high, even_nothing=False):
-        items = self.store
-        if to == self.predecessor and high == self.position_of(to):
-            self.store = {}
-        super().owe(to, low, high, even_nothing)
-        self.store = items
-
-
-MUTANTS = (NoWrap, AtTheKey, FingersOnly, SuccessorsOnly, NearestFinger, Unnoticed, FirstComeFirst, OneSuccessor,
-           KeepsItsKeys)

@@ -28,26 +28,3 @@ class OnePoint(consistent_hashing.Server):
 
     catalogue = "S12"
     each = 1
-
-
-class NoWrap(consistent_hashing.Server):
-    """The keeper is the next point in the list (and behind the last one there is nobody)."""
-
-    catalogue = "S13"
-
-    def keepers(self, ring, key):
-        at = identifier(key, consistent_hashing.BITS)
-        return [] if placement.unwrapped(ring, at) is None else super().keepers(ring, key)
-
-
-class NextPoints(consistent_hashing.Server):
-    """The next points on the ring keep the replicas (whoever's they are, and wherever they stand)."""
-
-    catalogue = "S15"
-
-    def keepers(self, ring, key):
-        at = identifier(key, consistent_hashing.BITS)
-        return list(dict.fromkeys(placement.next_points(ring, at, self.copies)))
-
-
-MUTANTS = (Modulo, OnePoint, NoWrap, NextPoints)

@@ -8,8 +8,7 @@ from __future__ import annotations
 
 from . import operations as crdt_operations
 from . import protocol as crdt
-from .counters import BoundedCounter, GCounter, Payload, PNCounter
-from .registers import LWWRegister, MVRegister
+from .counters import GCounter, Payload, PNCounter
 from .sequence import RGA
 from .sets import GSet, ORSet, TwoPhaseSet, union
 
@@ -30,13 +29,6 @@ class OneTotal(GCounter):
         return {"total": state.get("total", 0) + amount}
 
 
-class Difference(PNCounter):
-    """A counter that keeps, for each replica, what it has added less what it has taken away."""
-
-    def dec(self, state, amount, tag):
-        return self.inc(state, -amount, tag)
-
-
 class Stock(PNCounter):
     """A counter that refuses to fall below zero, as far as the replica knows."""
 
@@ -48,43 +40,6 @@ class Stock(PNCounter):
         return super().dec(state, amount, tag) if amount <= self.value(state) else None
 
 
-class Generous(BoundedCounter):
-    """A bounded counter whose replicas may give away rights and use them all the same."""
-
-    def left(self, state, replica):
-        return sum(row.get(replica, 0) for row in state["rights"].values()) - state["used"].get(replica, 0)
-
-
-class LastOnly(LWWRegister):
-    """A register for concurrent writes that keeps the last one."""
-
-    kind = "mv-register"
-
-    def value(self, state):
-        return state[1:]
-
-
-class Arrived(LWWRegister):
-    """A register that keeps what arrived last."""
-
-    def merge(self, state, other):
-        return other or state
-
-
-class Counted(LWWRegister):
-    """A register whose writes are ordered by their number alone."""
-
-    def merge(self, state, other):
-        return other if state and other and other[0][0] >= state[0][0] else state or other
-
-
-class Heaped(MVRegister):
-    """A register that keeps all that was ever written."""
-
-    def merge(self, state, other):
-        return sorted([*state, *(one for one in other if one not in state)], key=lambda one: sorted(one[0].items()))
-
-
 class RemovedOnce(GSet):
     """A set from which elements are taken out."""
 
@@ -94,33 +49,6 @@ class RemovedOnce(GSet):
 
     def remove(self, state, element, tag):
         return [one for one in state if one != element] if element in state else None
-
-
-class RemovedByValue(TwoPhaseSet):
-    """A set in which a remove is about the element, not about its adds."""
-
-    kind = "or-set"
-
-
-class AddedLast(ORSet):
-    """A set whose merge takes each element from the side that has changed it last."""
-
-    def initial(self):
-        return {}
-
-    def add(self, state, element, tag):
-        return {**state, element: [tag, True]}
-
-    def remove(self, state, element, tag):
-        return {**state, element: [tag, False]}
-
-    def value(self, state):
-        return sorted(element for element, (_, there) in state.items() if there)
-
-    def merge(self, state, other):
-        nothing = [[0, ""], False]
-        return {element: max(state.get(element, nothing), other.get(element, nothing))
-                for element in sorted({**state, **other})}
 
 
 class NoTombstones(ORSet):
@@ -182,13 +110,6 @@ class SingleTotal(crdt.Replica):
     payload = OneTotal()
 
 
-class OneSlotForBoth(crdt.Replica):
-    """What was taken away can be subtracted at once (instead of two counters that only grow)."""
-
-    catalogue = "S17"
-    payload = Difference()
-
-
 class Sells(crdt.Replica):
     """A faulty replica that sells an item whenever it sees one in stock, instead of selling only its own share."""
 
@@ -196,74 +117,11 @@ class Sells(crdt.Replica):
     payload = Stock()
 
 
-class GivesAndKeeps(crdt.Replica):
-    """A right that was given away can still be used until the other one uses it (instead of being gone at once)."""
-
-    catalogue = "S18"
-    payload = Generous()
-
-
-class KeepsTheLast(crdt.Replica):
-    """Of two concurrent writes the later one is the right one (instead of keeping both)."""
-
-    catalogue = "S9"
-    payload = LastOnly()
-
-
-class KeepsWhatArrives(crdt.Replica):
-    """What arrives is newer than what is here (instead of comparing tags)."""
-
-    catalogue = "S9"
-    payload = Arrived()
-
-
-class NumbersOnly(crdt.Replica):
-    """Numbers of writes are enough to order them (instead of numbers and, where they are equal, names)."""
-
-    catalogue = "S9"
-    payload = Counted()
-
-
-class KeepsEverything(crdt.Replica):
-    """Merging loses nothing, so it keeps every write (instead of dropping those that another one has seen)."""
-
-    catalogue = "S9"
-    payload = Heaped()
-
-
 class TakesOut(crdt.Replica):
     """A faulty replica of a set that simply deletes a removed element, instead of remembering the removal."""
 
     catalogue = "S19"
     payload = RemovedOnce()
-
-
-class RemovesByValue(crdt.Replica):
-    """A remove is about the element (instead of the adds that it has seen)."""
-
-    catalogue = "S19"
-    payload = RemovedByValue()
-
-
-class LastChangeWins(crdt.Replica):
-    """The last change of an element decides (instead of letting an add win that the remove has not seen)."""
-
-    catalogue = "S19"
-    payload = AddedLast()
-
-
-class ForgetsRemoved(crdt.Replica):
-    """A tag that is removed can be forgotten (instead of being kept, or known by what was heard)."""
-
-    catalogue = "S19"
-    payload = NoTombstones()
-
-
-class EditsByPlace(crdt.Replica):
-    """An element's place is its number (instead of the element that it follows)."""
-
-    catalogue = "S20"
-    payload = ByPlace()
 
 
 class RunsAgain(crdt_operations.Replica):
@@ -286,20 +144,3 @@ class RunsAtOnce(crdt_operations.Replica):
 
     def may_run(self, m):
         return m.number == self.seen.get(m.replica, 0) + 1
-
-
-class DoesNotRepeat(crdt_operations.Replica):
-    """An update is sent once, like any message (instead of again while somebody lacks it)."""
-
-    catalogue = "S20"
-
-    def on_have(self, sender, m):
-        self.clock = max(self.clock, m.clock)
-
-    def may_run(self, m):
-        return m.number > self.seen.get(m.replica, 0)
-
-
-MUTANTS = (AddsUp, SingleTotal, OneSlotForBoth, Sells, GivesAndKeeps, KeepsTheLast, KeepsWhatArrives, NumbersOnly,
-           KeepsEverything, TakesOut, RemovesByValue, LastChangeWins, ForgetsRemoved, EditsByPlace, RunsAgain,
-           RunsAtOnce, DoesNotRepeat)

@@ -22,16 +22,6 @@ class LastWriterWins(dynamo.Replica):
         return (a["time"], min(a)) >= (b["time"], min(b))
 
 
-class ComparesTuples(dynamo.Replica):
-    """Vectors are compared as tuples are: by the first entry that differs."""
-
-    catalogue = "F10"
-
-    def newer(self, a, b):
-        clients = sorted([*a, *b])
-        return [a.get(client, 0) for client in clients] >= [b.get(client, 0) for client in clients]
-
-
 class ComparesSums(dynamo.Replica):
     """A vector with more events in it is newer."""
 
@@ -62,9 +52,6 @@ class TakesOne(dynamo.Customer):
 
     def reconciled(self, siblings):
         return super().reconciled(siblings[:1])
-
-
-MUTANTS = (LastWriterWins, ComparesTuples, ComparesSums, CountsByServer, TakesOne)
 
 
 @small_inputs(small_writes)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dslab.sim import Client, ClientReply, message
+from dslab.sim import message
 
 from .protocol import Server, kind, result
 
@@ -27,15 +27,6 @@ class AnswersCasItself(Server):
     def answers_itself(self, command):
         old, _, new = command.partition(":")[2].partition(">")
         return kind(command) == "read" or kind(command) == "cas" and old == new
-
-
-@message
-class ReadAfter:
-    """{source} reads {key} from {target}, which needs everything up to position {after} (request {number})."""
-
-    number: int
-    key: str
-    after: int
 
 
 @message
@@ -69,24 +60,3 @@ class Session(Server):
     def apply(self):
         super().apply()
         self.serve()
-
-
-class Traveller(Client):
-    """A client that goes from server to server and carries with it up to where it has seen."""
-
-    shows = (*Client.shows, "seen")
-
-    def on_start(self):
-        super().on_start()
-        self.seen = 0
-
-    def _ask(self):
-        if kind(self.command) != "read":
-            return super()._ask()
-        self.send(self.contact, ReadAfter(self.number, self.command, self.seen))
-        self.set_timer("retry", after=300)
-
-    def on_read_at(self, sender, m):
-        if self._open and m.number == self.number:
-            self.seen = m.place
-            self.on_client_reply(sender, ClientReply(m.number, True, m.value))

@@ -6,7 +6,6 @@ All of them work while nothing fails.
 from __future__ import annotations
 
 from . import protocol as multi_paxos
-from .protocol import Accepted
 
 
 class OutOfOrder(multi_paxos.Server):
@@ -39,19 +38,6 @@ class OwnCommands(multi_paxos.Server):
         return {}
 
 
-class Hasty(multi_paxos.Server):
-    """A promise is about prepares (instead of P1a: refuse an accept below it, section 2.2)."""
-
-    catalogue = "C26"
-
-    def on_accept(self, sender, m):
-        if m.ballot >= self.ballot:
-            super().on_accept(sender, m)
-        else:
-            self.slots[m.slot] = {"ballot": m.ballot, "value": m.value, "chosen": self.is_chosen(m.slot)}
-            self.send(sender, Accepted(m.ballot, m.slot))
-
-
 class Forgetful(multi_paxos.Server):
     """What a server has promised and accepted is kept in memory (instead of stable storage, section 2.5)."""
 
@@ -60,29 +46,3 @@ class Forgetful(multi_paxos.Server):
     def on_start(self):
         self.ballot, self.slots = [0, ""], {}
         super().on_start()
-
-
-class TrustsIndex(multi_paxos.Server):
-    """What I hold up to the leader's index is chosen (instead of what I accepted under its own ballot)."""
-
-    catalogue = "C13"
-
-    def learn(self, ballot, chosen):
-        for slot in range(self.known + 1, chosen + 1):
-            if slot in self.slots:
-                self.slots[slot]["chosen"] = True
-        self.execute()
-
-
-class FrontEndTable(multi_paxos.Server):
-    """The leader remembers which requests it has answered (instead of every state machine, which has run them)."""
-
-    catalogue = "C23"
-
-    def run(self, slot):
-        answered, self.sessions = self.sessions, {}
-        super().run(slot)
-        self.sessions = {**answered, **self.sessions} if self.role == "leader" else {}
-
-
-MUTANTS = (OutOfOrder, LeavesHoles, OwnCommands, Hasty, Forgetful, TrustsIndex, FrontEndTable)

@@ -1,6 +1,6 @@
 """Runs of Paxos worth keeping: each shows why a rule is there, by what happens to those who leave it out.
 
-All but TWO_AT_ONCE are made for `stage`: two proposers p1 and p2 that want v and w, and as many acceptors a1, a2, a3 as
+All are made for `stage`: two proposers p1 and p2 that want v and w, and as many acceptors a1, a2, a3 as
 the case has nodes. Every message takes 10 ms, so a ballot takes 40 ms: prepare, promise, accept, accepted. `timeout`
 actions make a proposer begin its next ballot at once; of itself none begins before 1,000 ms.
 """
@@ -198,20 +198,6 @@ def duel(rounds):
         question="Both proposers follow the protocol. What must change so that one of them has time to finish?",
     )
 
-
-TWO_AT_ONCE = Case(
-    "two-at-once",
-    "Each server plays all roles. One client asks a server for v, and at the same moment a second client asks another "
-    "for w.",
-    [
-        _at(10, "request", command="v", to="n1"),
-        _at(10, "request", command="w", to="n2", client="c2"),
-    ],
-    until=3_000,
-    clients=2,
-    catalogue="C29",
-    question="A higher ballot begins every few milliseconds. What would have to happen for a ballot to last 40 ms?",
-)
 
 # The ballots of two proposers, which a student's own actions come between.
 TWO_BALLOTS = [_proposes("p1", 10), _proposes("p2", 50)]

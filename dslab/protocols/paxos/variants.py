@@ -33,12 +33,6 @@ class CommonestValueProposer(paxos.Proposer):
         return max(values, key=values.count) if values else self.wish
 
 
-class CommonestValue(CommonestValueProposer, paxos.Server):
-    """The value that most promises report is the one to keep (instead of that of the highest ballot, section 2.2)."""
-
-    catalogue = "C25"
-
-
 class LocalBallotsProposer(paxos.Proposer):
     """Numbers its ballots 1, 2, 3."""
 
@@ -64,33 +58,6 @@ class LocalBallots(LocalBallotsProposer, AgreeableAcceptor, paxos.Server):
         return paxos.Server.next_ballot(self)[:1]
 
 
-class NoBackOff(paxos.Server):
-    """Who is overtaken tries again at once with a higher ballot (instead of waiting a random time)."""
-
-    catalogue = "C29"
-
-    def on_prepare(self, sender, m):
-        super().on_prepare(sender, m)
-        if self.phase in ("prepare", "accept") and m.ballot > self.ballot:
-            self.on_propose_timeout()
-
-
-class DecidesOnTimeoutProposer(paxos.Proposer):
-    """Takes silence for consent."""
-
-    def on_propose_timeout(self):
-        if self.phase == "accept":
-            self.learn(self.value)
-        else:
-            super().on_propose_timeout()
-
-
-class DecidesOnTimeout(DecidesOnTimeoutProposer, paxos.Server):
-    """An algorithm must end, so after a while what was proposed counts as chosen (instead of section 2.3)."""
-
-    catalogue = "C30"
-
-
 class HalfIsEnoughProposer(paxos.Proposer):
     """Counts half of the acceptors as a quorum."""
 
@@ -103,20 +70,6 @@ class HalfIsEnough(HalfIsEnoughProposer, paxos.Server):
     """Half of the acceptors are a majority (instead of more than half, section 2.1)."""
 
     catalogue = "C32"
-
-
-class WaitsForAllProposer(paxos.Proposer):
-    """Counts all acceptors as a quorum."""
-
-    @property
-    def quorum(self):
-        return len(self.acceptors)
-
-
-class WaitsForAll(WaitsForAllProposer, paxos.Server):
-    """To be safe, everybody must agree (instead of a majority, section 2.1)."""
-
-    catalogue = "C35"
 
 
 # ---- acceptors
@@ -151,20 +104,6 @@ class Forgetful(ForgetfulAcceptor, paxos.Server):
     catalogue = "C28"
 
 
-class FreezingAcceptor(paxos.Acceptor):
-    """Stays with the first value."""
-
-    def on_accept(self, sender, m):
-        if self.accepted_value in (None, m.value):
-            super().on_accept(sender, m)
-
-
-class Freezing(FreezingAcceptor, paxos.Server):
-    """Who has accepted a value may not accept another (instead of: under a higher ballot it may, section 2.2)."""
-
-    catalogue = "C36"
-
-
 class SilentAcceptor(paxos.Acceptor):
     """Promises, and keeps to itself what it has accepted."""
 
@@ -180,15 +119,11 @@ class Silent(SilentAcceptor, paxos.Server):
     catalogue = "C24"
 
 
-MUTANTS = (OwnValue, CommonestValue, Hasty, LocalBallots, Forgetful, NoBackOff, DecidesOnTimeout, HalfIsEnough,
-           WaitsForAll, Freezing, Silent)
-
-
 def roles(mutant):
     """The classes of a variant for roles apart: `paxos.cluster(proposers=2, acceptors=3, **roles(OwnValue))`.
 
     Args:
-        mutant: one of MUTANTS.
+        mutant: a variant, such as `OwnValue`.
 
     Returns:
         {"proposer": class, "acceptor": class}, each with the rule taken out if it is that role's.

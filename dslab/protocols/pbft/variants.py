@@ -20,26 +20,6 @@ class MajorityQuorum(pbft.Replica):
         return len(self.replicas) // 2 + 1
 
 
-class HalfQuorum(pbft.Replica):
-    """Half of the replicas are enough, so an even number stands more (instead of more than (n+f)/2)."""
-
-    catalogue = "C32"
-
-    @property
-    def quorum(self):
-        return len(self.replicas) // 2
-
-
-class WaitsForAll(pbft.Replica):
-    """The more answers the safer: wait for every replica (instead of n-f, because f may never speak)."""
-
-    catalogue = "C35"
-
-    @property
-    def quorum(self):
-        return len(self.replicas)
-
-
 class CountsVoices(pbft.Replica):
     """A prepare is signed, so it may be counted unread (instead of comparing view, number and digest, section 4.2)."""
 
@@ -47,15 +27,6 @@ class CountsVoices(pbft.Replica):
 
     def matching(self, slot, phase):
         return len(slot[phase])
-
-
-class CommitsOnWeak(pbft.Replica):
-    """f+1 commits are enough, since one of them is correct (instead of a quorum, section 4.2)."""
-
-    catalogue = "C33"
-
-    def is_committed(self, slot):
-        return self.matching(slot, "commits") >= self.weak
 
 
 class FreshViews(pbft.Replica):
@@ -76,15 +47,6 @@ class TrustsNewPrimary(pbft.Replica):
         return bool(m.proofs)
 
 
-class AcceptsAnyProposal(pbft.Replica):
-    """Who gives out numbers must be the primary (instead of checking it, section 4.2)."""
-
-    catalogue = "C4"
-
-    def believes(self, sender, m):
-        return super().believes(self.primary, m)
-
-
 class RunsAtOnce(pbft.Replica):
     """What is committed can be run (instead of in the order of the numbers, section 4.2)."""
 
@@ -99,15 +61,6 @@ class RunsAtOnce(pbft.Replica):
                 self.made_progress()
 
 
-class TrustsAnyCheckpoint(pbft.Replica):
-    """Somebody's checkpoint is a checkpoint (instead of a quorum's with one digest, section 4.3)."""
-
-    catalogue = "C34"
-
-    def is_stable(self, said, digest):
-        return True
-
-
 class BelievesFirst(pbft.Client):
     """A faulty client that accepts the first reply, instead of waiting for f+1 matching ones."""
 
@@ -116,13 +69,3 @@ class BelievesFirst(pbft.Client):
     @property
     def enough(self):
         return 1
-
-
-MUTANTS = (MajorityQuorum, HalfQuorum, WaitsForAll, CountsVoices, CommitsOnWeak, FreshViews, TrustsNewPrimary,
-           AcceptsAnyProposal, RunsAtOnce, TrustsAnyCheckpoint, BelievesFirst)
-
-
-def deceived(mutant, nodes=4, **options):
-    """A service of which every replica, or every client, runs a mutant; nodes and options as for pbft.cluster."""
-    part = "client" if issubclass(mutant, pbft.Client) else "server"
-    return pbft.cluster(nodes, **{part: mutant}, **options)

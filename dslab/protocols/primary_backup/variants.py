@@ -87,6 +87,4 @@ class ForgetsSent(chain.Server):
             super().again()
 
 
-PRIMARY_BACKUP = (ReadsAlone, AnswersFirst, PromotesAtOnce)
 CHAIN = (TrustsItself, HeadAnswers, AnyoneReads, ForgetsSent)
-MUTANTS = (*PRIMARY_BACKUP, *CHAIN)

@@ -95,24 +95,6 @@ HOMES_CUT_OFF = Case(
              "contact?",
 )
 
-BOUNCING = Case(
-    "bouncing",
-    "x=3 has reached every replica, but x=5 has reached only n1. c2 reads at n1, at n3, and at n1 again. R = W = 1.",
-    [
-        _asks(10, "c1", "x=3", "n1"),
-        *_slow(150, "n1", "n2", "n3", ms=600),
-        _asks(200, "c1", "x=5", "n1"),
-        _asks(230, "c2", "x", "n1"),
-        _asks(270, "c2", "x", "n3"),
-        _asks(310, "c2", "x", "n1"),
-        *_fast(500, "n1", "n2", "n3"),
-    ],
-    until=1_500,
-    clients=2,
-    catalogue="S10",
-    question="c2 has read 5. How could n3 find this out before replying with its own value?",
-)
-
 SLOW_CLOCK = Case(
     "slow-clock",
     "n2's clock is half a second behind. c1 writes x=1 at n1, then c2 writes x=2 at n2, and c3 reads x.",
@@ -214,8 +196,6 @@ ONE_OF_TWO = TWO_CARTS._replace(
 # What is written before a student's own actions begin.
 X_IS_ZERO = [_at(10, "request", client="c1", command="x=0", to="n1")]
 B_IS_ZERO = [_at(10, "request", client="c1", command="b=0", to="n1")]
-
-REGISTER = (HALF_WRITTEN, UNKNOWN_WRITE, SLOW_CLOCK)
 CARTS = (TWO_CARTS, SAME_DOOR, FAST_CLOCK, THREE_CARTS, COMES_LATE, COMES_TWICE, SAME_MILK, BOTH_AGAIN, ONE_OF_TWO)
 
 

@@ -10,14 +10,6 @@ from . import protocol as quorum
 from .coordinator import Customer
 
 
-class RepairsLater(abd.Server):
-    """Quorums overlap, so a read may answer at once and repair whom it likes (instead of JACM 1995, section 3)."""
-
-    catalogue = "S6"
-
-    found, late = quorum.Replica.found, quorum.Replica.late
-
-
 class NeverRepairs(abd.Server):
     """R + W > N is all it takes."""
 
@@ -25,38 +17,6 @@ class NeverRepairs(abd.Server):
 
     def found(self, name):
         self.finish(name)
-
-
-class FollowerReads(abd.Server):
-    """Every replica gets every write, so it can answer reads alone."""
-
-    catalogue = "S1"
-
-    def newest(self, answers):
-        return answers.get(self.id)
-
-
-class HalfAndHalf(abd.Server):
-    """Half of the replicas are enough for a write, and half for a read."""
-
-    catalogue = "C32"
-
-    @property
-    def R(self):  # type: ignore[override]  # noqa: N802
-        return (self.N + 1) // 2 if self.N % 2 == 0 else self.N // 2
-
-    W = R
-
-
-class LocalVersions(abd.Server):
-    """The newest write is the one that has the highest number at its own server."""
-
-    catalogue = "F11"
-
-    def new_version(self, answers):
-        if super().new_version(answers):
-            self.counter = self.held_counter = getattr(self, "held_counter", 0) + 1
-            return [self.counter, self.id]
 
 
 class WallClock(abd.Server):
@@ -71,26 +31,6 @@ class WallClock(abd.Server):
         """
         if len(answers) >= self.R:
             return [round(self.now * 1000) + 1, self.id]
-
-
-class Nameless(abd.Server):
-    """One more than the highest number that a majority knows is a number that nobody else has."""
-
-    catalogue = "F8"
-
-    def new_version(self, answers):
-        version = super().new_version(answers)
-        return version and [version[0], ""]
-
-
-class ForgetsWhatItGave(abd.Server):
-    """The replicas say what the highest number is; there is nothing to remember."""
-
-    catalogue = "F8"
-
-    def new_version(self, answers):
-        self.counter = 0
-        return super().new_version(answers)
 
 
 class StoresWhatComes(abd.Server):
@@ -154,10 +94,6 @@ def not_written_is_not_read(world):
                 return violation(f"{client.id} says that {command} was not written, but {has[0]} holds it",
                                  nodes=[client.id, *has], expected=f"no {command}", found=f"{command} at {has[0]}")
     return None
-
-
-MUTANTS = (RepairsLater, NeverRepairs, FollowerReads, HalfAndHalf, LocalVersions, WallClock, Nameless,
-           ForgetsWhatItGave, StoresWhatComes, Volatile, EveryTryIsNew)
 
 
 def believing(nodes=3, *, client=BelievesFailure, **options):

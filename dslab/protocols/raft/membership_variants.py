@@ -13,6 +13,3 @@ class SwitchesAtOnce(membership.Server):
 
     def propose(self, configuration, client=None, number=0):
         super().propose(leave_joint(configuration) if configuration.joint else configuration, client, number)
-
-
-MUTANTS = (SwitchesAtOnce,)

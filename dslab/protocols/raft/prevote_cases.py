@@ -20,11 +20,3 @@ RETURNS = Case(
     until=3_000,
     question="n3 cannot win. Even so, how does its vote request affect n1 and n2?",
 )
-
-HEARS_ONLY = Case(
-    "hears-only",
-    "n1 is leader, but none of its messages reach n3. n3's log is up to date.",
-    [_stands("n1", 10), _at(60, "cut", source="n1", target="n3"), _at(900, "request", command="x=1", to="n1")],
-    until=3_000,
-    question="n3's log is as up to date as any other. What do n2 and n1 know that n3 does not?",
-)

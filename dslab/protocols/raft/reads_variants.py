@@ -36,9 +36,6 @@ class AnswersAtOnce(reads.Server):
             super().on_client_request(sender, m)
 
 
-MUTANTS = (LocalReads, AnswersAtOnce)
-
-
 STEADY_CLOCKS = Assumption("the clocks run at nearly the same rate", ("skew", "timeout"))
 
 

@@ -43,13 +43,3 @@ class TrimsAfterwards(snapshots.Server):
         index, term = self.snapshot["index"], self.snapshot["term"]
         self.log = self.after(index)
         self.base, self.base_term = index, term
-
-
-class ForgetsSessions(snapshots.Server):
-    """A snapshot is the store (instead of the whole state machine, with what clients were answered)."""
-
-    catalogue = "C23"
-    captures = ("store",)
-
-
-MUTANTS = (TrimsAfterwards, ForgetsSessions)

@@ -7,7 +7,6 @@ Every class without a guard is something that people believe or write; its docst
 from __future__ import annotations
 
 from dslab.protocols.as_code import keywords
-from dslab.sim import ClientReply
 
 from ..returned import is_whole, small_inputs, yes_or_no
 from . import protocol as raft
@@ -27,15 +26,6 @@ class LongestLogWins(raft.Server):
         return m.last_index >= self.last_index
 
 
-class LastTermOnly(raft.Server):
-    """The last term alone says which log is newer (instead of section 5.4.1)."""
-
-    catalogue = "C8"
-
-    def up_to_date(self, m):
-        return m.last_term >= self.term_at(self.last_index)
-
-
 class ForgetfulVoter(raft.Server):
     """A vote is kept in memory (instead of on the disk, Figure 2)."""
 
@@ -46,17 +36,6 @@ class ForgetfulVoter(raft.Server):
     def on_start(self):
         self.voted_for = None
         super().on_start()
-
-
-class EasilyCalmed(raft.Server):
-    """Any request for a vote restarts the election timer (instead of a vote given, section 5.2)."""
-
-    catalogue = "C6"
-
-    def on_request_vote(self, sender, m):
-        if self.role != "leader":
-            self.reset_election_timer()
-        super().on_request_vote(sender, m)
 
 
 class Truncating(raft.Server):
@@ -95,48 +74,6 @@ class AnyTermCounts(raft.Server):
         super().on_append_entries(sender, raft.AppendEntries(max(m.term, self.term), *m[1:]))
 
 
-class VoteBeforeTerm(raft.Server):
-    """Who has voted refuses, before it looks at the term (instead of section 5.1)."""
-
-    catalogue = "C5"
-
-    def on_request_vote(self, sender, m):
-        if self.voted_for in (None, sender):
-            super().on_request_vote(sender, m)
-        else:
-            self.send(sender, raft.Vote(self.term, False))
-
-
-class WaitsForVotes(raft.Server):
-    """A candidate waits until it has its votes (instead of standing again, section 5.2)."""
-
-    catalogue = "C10"
-
-    def on_election_timeout(self):
-        super().on_election_timeout()
-        self.cancel_timer("election")
-
-
-class DiscardsTheUnknown(raft.Server):
-    """What a new leader does not know to be committed, it throws away (instead of section 5.3)."""
-
-    catalogue = "C15"
-
-    def become_leader(self):
-        self.log = self.log[: self.commit_index]
-        super().become_leader()
-
-
-class ReplyCountsAll(raft.Server):
-    """An answer means that the follower has my log as it is now (instead of as it was sent, section 5.3)."""
-
-    catalogue = "C18"
-
-    def on_appended(self, sender, m):
-        match = self.last_index if m.success else m.match_index
-        super().on_appended(sender, raft.Appended(m.term, m.success, match))
-
-
 class CommitsOwnLength(raft.Server):
     """What the leader has committed, I can apply as far as my log goes (instead of Figure 2, step 5).
 
@@ -168,52 +105,6 @@ class HalfIsEnough(raft.Server):
         return (len(self.peers) + 2) // 2
 
 
-class WaitsForAll(raft.Server):
-    """An entry is safe when all servers hold it (instead of a majority)."""
-
-    catalogue = "C35"
-
-    @property
-    def quorum(self):
-        return len(self.peers) + 1
-
-
-# ---- one guard less towards clients (section 8)
-
-
-class RepliesByIndex(raft.Server):
-    """My index was applied, so my command was."""
-
-    catalogue = "C19"
-
-    def on_start(self):
-        self.waiting = {}  # index -> (client, number)
-        super().on_start()
-
-    def on_client_request(self, sender, m):
-        before = self.last_index
-        super().on_client_request(sender, m)
-        if self.last_index > before:
-            self.waiting[self.last_index] = (sender, m.number)
-
-    def apply(self, entry):
-        super().apply(entry)
-        if self.last_applied in self.waiting:
-            client, number = self.waiting.pop(self.last_applied)
-            self.send(client, ClientReply(number, True, self.sessions[entry.client][1]))
-
-
-class RemembersAtTheFront(raft.Server):
-    """Whoever answers a client remembers what it answered (instead of every state machine)."""
-
-    catalogue = "C23"
-
-    def apply(self, entry):
-        known, self.sessions = self.sessions, {}
-        super().apply(entry)
-        self.sessions = {**known, **self.sessions} if self.role == "leader" else known
-
-
 class EveryTryIsNew(raft.Server):
     """What was not answered did not happen, so a second try is a new operation."""
 
@@ -233,55 +124,6 @@ class Pipelining(raft.Server):
     def replicate(self, peer):
         super().replicate(peer)
         self.next_index[peer] = self.last_index + 1
-
-
-class MatchFromNext(Pipelining):
-    """What was sent has arrived: the followers hold all before next_index (instead of match_index)."""
-
-    catalogue = "C17"
-
-    def committable(self):
-        held = sorted([self.last_index, *(index - 1 for index in self.next_index.values())], reverse=True)
-        index = held[self.quorum - 1]
-        return index if self.term_at(index) == self.term else self.commit_index
-
-
-class EmptyMeansYes(Pipelining):
-    """A heartbeat has nothing to compare, so the answer is yes (instead of the check of section 5.3)."""
-
-    catalogue = "C11"
-
-    def on_append_entries(self, sender, m):
-        if m.entries or m.term < self.term:
-            return super().on_append_entries(sender, m)
-        self.adopt(m.term)
-        self.role, self.leader, self.votes = "follower", sender, {}
-        self.reset_election_timer()
-        self.commit_up_to(min(m.commit_index, self.last_index))
-        self.send(sender, raft.Appended(self.term, True, m.prev_index))
-
-
-MUTANTS = (
-    AnyTermCounts,
-    VoteBeforeTerm,
-    EasilyCalmed,
-    LongestLogWins,
-    LastTermOnly,
-    ForgetfulVoter,
-    WaitsForVotes,
-    EmptyMeansYes,
-    Truncating,
-    CommitsOwnLength,
-    CommitsAnyTerm,
-    DiscardsTheUnknown,
-    EveryTryIsNew,
-    MatchFromNext,
-    ReplyCountsAll,
-    RepliesByIndex,
-    RemembersAtTheFront,
-    HalfIsEnough,
-    WaitsForAll,
-)
 
 
 def serving(nodes=5, **options):

@@ -23,17 +23,6 @@ class KeepsQuiet(ring.Server):
         return received if received > self.number else None
 
 
-class LowestWins(ring.Server):
-    """Drop what is higher (instead of what is lower)."""
-
-    catalogue = "C2"
-
-    def pass_on(self, received):
-        if received < self.number:
-            return received
-        return None if self.marked else self.number
-
-
 class AlwaysOwn(ring.Server):
     """One says who one is, whatever comes (instead of passing a higher number on)."""
 
@@ -53,6 +42,3 @@ class BeatsNeighbour(ring.Server):
             self.win()
         else:
             super().on_election(sender, m)
-
-
-MUTANTS = (ForwardsAll, KeepsQuiet, LowestWins, AlwaysOwn, BeatsNeighbour)

@@ -18,23 +18,3 @@ class ChangesItsMind(two_phase_commit.ResourceManager):
     def on_prepare_timeout(self):
         super().on_prepare_timeout()
         self.set_timer("abort", between=two_phase_commit.CHANGE_OF_MIND)
-
-
-def majority_commits(nodes=3, **options):
-    """A cluster with this transaction manager."""
-    return _cluster(nodes, "majority_commits", manager=MajorityCommits, **options)
-
-
-def changes_its_mind(nodes=3, **options):
-    """A cluster with these resource managers."""
-    return _cluster(nodes, "changes_its_mind", resource=ChangesItsMind, **options)
-
-
-def _cluster(nodes, maker, **options):
-    system = two_phase_commit.cluster(nodes, **options)
-    system.code = f"two_phase_commit.variants.{maker}({nodes})"
-    system.imports = "from dslab.protocols import two_phase_commit"
-    return system
-
-
-MUTANTS = (MajorityCommits, ChangesItsMind)

@@ -1,7 +1,7 @@
 """Vector clocks in the chat: two stamps tell whether one event happened before the other."""
 
 from ..folders import forward_assignments
-from . import questions, steps, variants
+from . import steps, variants
 from .protocol import *
 
 forward_assignments(__name__)

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from dslab.protocols import quorum, transfer
+from tests.fixtures import quorum_cases
 from tests.notes.from_boxes.storage_runs import NODES, broken, random_case
 from tests.notes.test_notes import PARTS
 from tests.notes.test_quorum_overlap import repeated_read
@@ -15,7 +16,7 @@ from tests.notes.test_quorum_overlap import repeated_read
 pytestmark = pytest.mark.slow
 
 STEPS = quorum.steps_cases
-CASES = {("abd", case.name): case for case in [*quorum.cases.REGISTER, *STEPS.WRITE, *STEPS.READ, *STEPS.REPAIR,
+CASES = {("abd", case.name): case for case in [*quorum_cases.REGISTER, *STEPS.WRITE, *STEPS.READ, *STEPS.REPAIR,
                                                *STEPS.RESTART, repeated_read()]}
 CASES |= {("two_phase_commit", case.name): case for case in transfer.steps.CASES}
 CASES |= {(name, f"without-{label}"): run.kept or run.case
