@@ -216,29 +216,10 @@ def test_an_answer_from_the_boxes_passes(notebook, exercise, name, answer, monke
     assert "right" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("durable", [{}, {"sessions": {}}, {"replies": {}}])
-def test_the_table_has_its_former_name_too(durable):
-    server = Harness(type("Store", (Service,), {"durable": Service.durable | durable}))
-    server.node.replies["c1"] = (1, "ok")
+@pytest.mark.parametrize("durable", [{}, {"sessions": {}}])
+def test_the_table_survives_a_restart_only_if_it_is_durable(durable):
+    server = Harness(type("Store", (Service, raft.steps.Restarted), {"durable": Service.durable | durable}))
+    server.node.sessions["c1"] = (1, "ok")
     server.timeout("election")
-    assert list(server.node.sessions) == ["c1"]
     server.restart()
-    assert server.node.sessions is server.node.replies
-    assert bool(server.node.sessions) == bool(durable)
-
-
-def test_an_earlier_store_can_copy_from_the_table_of_the_ready_raft():
-    class Store(kv_store.Service, raft.steps.Restarted):
-        def execute(self, entry):
-            return run_command(self.store, entry.command)
-
-        def run(self, entry):
-            result = super().run(entry)
-            self.replies[entry.client] = self.done[entry.client]
-            return result
-
-    node = Harness(Store).node
-    for number in (1, 2, 1, 2):
-        node.run(raft.Entry(1, f"x+={number}", "c1", number))
-    assert node.store == {"x": "12"}
-    assert node.replies == {"c1": (2, "ok")}
+    assert server.node.sessions == ({"c1": (1, "ok")} if durable else {})

@@ -93,7 +93,7 @@ def test_spanner_keeps_its_number_and_slides_and_is_marked(site, parts):
 def test_a_result_is_linked_from_any_part_and_keeps_its_anchor(site):
     assert ("a", "3.6.html#3.6-theorem-1") in Page(site / "notes/11.1.html").links
     page = Page(site / "notes/12.1.html")
-    assert ("a", "12.1.html#12.1-lemma-1") in page.links and "12.1-lemma" in page.ids and "Lemma 12.1.1" in page.text
+    assert ("a", "12.1.html#12.1-lemma-1") in page.links and "12.1-lemma-1" in page.ids and "Lemma 12.1.1" in page.text
 
 
 def test_own_parts_give_what_they_have(site):

@@ -274,7 +274,7 @@ class Stage:
         with self._asking:
             witnesses, partitions = [one for one in self._witnesses if one not in self.faults], self.partitions
             for broker in witnesses if self.asks_all else witnesses[:1]:
-                if not (said := brokers.view_of(broker)):
+                if not (said := brokers.known_to(broker)):
                     continue
                 self.views[broker], self.controllers[broker] = said, brokers.controller(broker)
                 if broker == witnesses[0]:

@@ -18,7 +18,7 @@ from dslab.sim.commands import Commands
 
 from ..raft import protocol as raft
 from ..raft.properties import ALWAYS
-from ..raft.steps import Restarted, Skeleton, deduplication_table
+from ..raft.steps import Restarted, Skeleton
 
 LATENCY, DISK = 10, 1    # ms one way; ms per durable write. Both are fixed, so that a case can aim at a moment
 
@@ -58,16 +58,14 @@ class Service(Skeleton):
     result of its latest executed request. Both are emptied on a restart unless they are listed in `durable`.
     """
 
-    shows = (*raft.Server.shows, "sessions", "replies")
-    private = (*Skeleton.private, "replies")  # type: ignore[assignment]
-    sessions = replies = deduplication_table("replies")
+    shows = (*raft.Server.shows, "sessions")
 
     def on_start(self) -> None:
         """Starts Raft, and empties `store` and `sessions` unless they are listed in `durable`."""
         from_disk = {name: getattr(self, name) for name in self.durable}
         super().on_start()
         self.store: dict[str, Any] = {}
-        self.sessions = {}                               # client -> (number, result) of its newest request that ran
+        self.sessions: dict[Any, tuple[int, Any]] = {}   # client -> (number, result) of its newest request that ran
         for name, value in from_disk.items():
             setattr(self, name, value)
 

@@ -48,24 +48,6 @@ from .steps_votes import notes_what_it_gives, votes_for_the_up_to_date, watched,
 COMMANDS = Commands(*WRITE_AND_READ, "log <numbers 1 1 2>")
 
 
-def deduplication_table(former_name: str) -> Any:
-    """Return a property that is both `sessions` and the name which earlier answers use. Either may be durable."""
-
-    def stored_name(node: Node) -> str:
-        return "sessions" if "sessions" in node.durable else former_name
-
-    def read(node: Node) -> Any:
-        """The deduplication table, which holds the number and result of each client's last executed request."""
-        if stored_name(node) not in vars(node):
-            raise AttributeError(f"{type(node).__name__} has no `sessions`: create it in on_start")
-        return vars(node)[stored_name(node)]
-
-    def write(node: Node, table: Any) -> None:
-        vars(node)[stored_name(node)] = table
-
-    return property(read, write)
-
-
 class Skeleton(Node):
     """The base class for your Raft server. Until you add the rules, it holds no elections and saves nothing to disk."""
 
@@ -322,11 +304,10 @@ class Restarted(Committed):
     """A complete ready-made Raft server, which survives restarts and executes each request only once."""
 
     durable = raft.Server.durable
-    sessions = done = deduplication_table("done")        # the methods use `done`, as a Service has its own `sessions`
 
     def on_start(self):
         self.forget()
-        self.done = {}                                   # client -> (number, result) of the last request that ran
+        self.sessions = {}                               # client -> (number, result) of the last request that ran
         self.reset_election_timer()
 
     def run(self, entry):
@@ -334,10 +315,10 @@ class Restarted(Committed):
 
         For a duplicate, the method returns the saved result of that client's last executed request.
         """
-        number, result = self.done.get(entry.client, (0, None))
+        number, result = self.sessions.get(entry.client, (0, None))
         if entry.number > number:
             result = self.execute(entry)
-            self.done[entry.client] = (entry.number, result)
+            self.sessions[entry.client] = (entry.number, result)
         return result
 
 

@@ -28,7 +28,6 @@ class Block:
         text, title, more: Markdown. The last is an answer, a solution or the first false line.
         label: plain text, such as "A3" or "Figure 2.4.1". anchor: its name in the whole book, if links lead to it.
         inner: the drawings of a proof, the lines of an algorithm, or the rows of the table of dropped assumptions.
-        former: a second anchor, such as "2.4-theorem", from when a part's only theorem had no number.
         alt: the alternative text of `svg`, whose own description adds the details.
     """
 
@@ -40,7 +39,6 @@ class Block:
     anchor: str = ""
     svg: str = ""
     inner: list[Block] = field(default_factory=list)
-    former: str = ""
     alt: str = ""
 
 
@@ -90,9 +88,6 @@ def blocks_of(lecture: Lecture) -> list[Block]:
         while block.anchor in taken:
             block.anchor += "-again"
         taken.add(block.anchor)
-    for block in blocks:
-        if block.kind == "claim" and (former := block.anchor.removesuffix("-1")) not in taken:
-            block.former = former
     return blocks
 
 

@@ -34,15 +34,8 @@ class Partition(NamedTuple):
     in_sync: tuple[str, ...]
 
 
-class Metadata(NamedTuple):
-    """The brokers that take clients, and the partitions of each topic."""
-
-    brokers: list[str]
-    topics: dict[str, list[Partition]]
-
-
 class View(NamedTuple):
-    """`Metadata` with the leader epoch of each partition."""
+    """The brokers that take clients, the partitions of each topic, and the leader epoch of each partition."""
 
     brokers: list[str]
     topics: dict[str, list[Partition]]
@@ -114,13 +107,8 @@ class Brokers(Cluster):
         self._change(f"delete {', '.join(topics)}",
                      lambda admin: admin.delete_topics(list(topics), request_timeout=START_SECONDS))
 
-    def known_to(self, member: str) -> Metadata | None:
+    def known_to(self, member: str) -> View | None:
         """What one broker says now, be it outdated; None if it does not answer within a second."""
-        view = self.view_of(member)
-        return Metadata(view.brokers, view.topics) if view else None
-
-    def view_of(self, member: str) -> View | None:
-        """As `known_to`, with the leader epochs."""
         if (said := self._ask(member)) is None:
             return None
         view = View(sorted(f"b{broker.node_id}" for broker in said.brokers), {}, {})

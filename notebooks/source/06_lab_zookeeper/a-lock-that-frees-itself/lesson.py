@@ -22,7 +22,6 @@ from kazoo.client import KazooState
 from kazoo.exceptions import NodeExistsError
 
 from dslab import ZooKeeperLab
-from dslab.lessons.zookeeper import lessons, recipes
 
 # %% [markdown] name="frees-predict-task" tags=["predict"]
 # ### The holder crashes

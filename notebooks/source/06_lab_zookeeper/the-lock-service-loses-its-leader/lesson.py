@@ -13,7 +13,6 @@ from dslab.protocols.zookeeper import scenes
 from kazoo.exceptions import ConnectionLoss, NoNodeError, SessionExpiredError
 
 from dslab import ZooKeeperLab
-from dslab.lessons.zookeeper import lessons
 from dslab.lessons.zookeeper.playground import play_with
 from dslab.lessons.zookeeper.recipes import wait_for_turn
 

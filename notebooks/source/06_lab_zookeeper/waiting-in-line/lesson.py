@@ -19,7 +19,7 @@ from dslab.protocols.zookeeper import scenes
 from kazoo.exceptions import BadVersionError
 
 from dslab import ZooKeeperLab
-from dslab.lessons.zookeeper import herd, lessons
+from dslab.lessons.zookeeper import herd
 
 # %% [markdown] name="line-predict-task" tags=["predict"]
 # ### A lock with a watch

@@ -15,7 +15,6 @@ from dslab.protocols.kafka import scenes
 try:
     from confluent_kafka import Consumer, KafkaException, Producer
 
-    from dslab.lessons.kafka import lessons
     from dslab.lessons.kafka.experiment import show_on_brokers
     from dslab.lessons.kafka.lessons import send
 except ImportError as missing:

@@ -18,7 +18,6 @@ try:
     from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
     from dslab import KafkaLab
-    from dslab.lessons.kafka import lessons
     from dslab.lessons.kafka.experiment import show_on_brokers
     from dslab.lessons.kafka.lessons import send, ship_all
 except ImportError as missing:
