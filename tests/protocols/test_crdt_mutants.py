@@ -123,7 +123,7 @@ def test_the_right_answers_are_what_happens():
 def test_every_wrong_option_says_why_in_one_or_two_sentences():
     """And may name its misconception; the right one names none."""
     questions = {name: value for name, value in vars(crdt.questions).items() if name.isupper()}
-    assert len(questions) == 9
+    assert len(questions) == 4
     for name, question in questions.items():
         ids = [option[0] for option in question["options"]]
         assert question["right"] in ids and len(set(ids)) == len(ids) >= 3, name

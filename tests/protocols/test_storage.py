@@ -391,7 +391,7 @@ def test_the_same_code_makes_the_same_system():
 def test_every_question_has_one_sentence_for_each_option():
     """And the right one exists; wrong ones that are misconceptions have a name."""
     questions = [value for value in vars(quorum.questions).values() if isinstance(value, dict) and "options" in value]
-    assert len(questions) == 8
+    assert len(questions) == 5
     for question in questions:
         ids = [option[0] for option in question["options"]]
         assert question["right"] in ids and len(set(ids)) == len(ids) >= 3

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from playwright.sync_api import expect
 
-from dslab.publishing.slides.markup import image
+from dslab.authoring.pictures import image
 from tests.publishing.overflow import open_deck, slides_of
 
 TIME_LINE = "[role=slider][aria-label=Time]"
