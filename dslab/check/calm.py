@@ -7,6 +7,7 @@ from typing import Any
 
 from dslab.sim import Network, Node, System, Trace
 from dslab.sim.network import Exponential, LogNormal, latency_range_us
+from dslab.sim.records import records_of
 from dslab.sim.schedule import Action, to_us
 from dslab.sim.topology import covers
 from dslab.sim.verbs import VERB_TABLE, resets
@@ -88,7 +89,8 @@ class Calm:
         self.from_us = max((to_us(action["at"]) for action in actions), default=0)
         down: set[str] = set()
         traitors: set[str] = set()
-        for time_us, kind, node, _, _, detail in trace._events:
+        records = records_of(trace)
+        for time_us, kind, node, detail in records.select_events("time_us", "kind", "node", "detail"):
             if kind in ("crash", "restart") and "ignored" not in (detail or ()):
                 self.from_us = max(self.from_us, time_us)  # `crash_after` strikes later than its action
                 down ^= {node}
@@ -101,7 +103,7 @@ class Calm:
         is_lossy = system.network.loss or (system.client_network or system.network).loss
         self.losses = sum(
             kind == "drop" and detail == "loss" and time_us > self.from_us
-            for time_us, kind, _, _, _, detail in (trace._events if is_lossy else ())
+            for time_us, kind, detail in (records.select_events("time_us", "kind", "detail") if is_lossy else ())
         )
         self._waits, waiting = _waits(trace)
         idle_us = trace.until_us - trace.events[-1].time_us if len(trace) else 0
@@ -122,15 +124,16 @@ class Calm:
 
 def _waits(trace: Trace) -> tuple[list[tuple[int, int]], bool]:
     """Returns the start and due time of each timer and message that was not called off, and whether any is left."""
-    waits = [(sent, due) for _, _, _, _, sent, due, _, _, fate, *_ in trace._messages if fate != "dropped"]
+    records = records_of(trace)
+    messages = records.select_messages("sent_us", "due_us", "fate")
+    waits = [(sent, due) for sent, due, fate in messages if fate != "dropped"]
     timers: dict[tuple[str, str], Any] = {}
-    for event, patch in trace._patches.items():
-        _, kind, node, _, _, detail = trace._events[event]
+    for patch, (time_us, kind, node, detail) in records.select_patches("time_us", "kind", "node", "detail"):
         if kind == "timer" and (timer := timers.get((node, f"@{detail}"))):
-            waits.append((timer[0], min(timer[1], trace._events[event][0])))
+            waits.append((timer[0], min(timer[1], time_us)))
         for change in patch:
             if change[0][0] == "@":
                 timers[node, change[0]] = change[1]
     running = [(timer[0], timer[1]) for timer in timers.values() if timer]
-    flying = any(record[8] in ("in flight", "held") for record in trace._messages)
+    flying = not {"in flight", "held"}.isdisjoint(records.select_messages("fate"))
     return waits + running, flying or bool(running)

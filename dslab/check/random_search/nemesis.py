@@ -118,9 +118,9 @@ class Nemesis:
         clients = self.system.clients
         return self.random.choice([name for name in clients if not self.sim.hosts[name].timers] or clients)
 
-    def trigger_of(self, events: list[Any], event: int) -> int:
+    def trigger_of(self, records: Records, event: int) -> int:
         """The event that made a node send in this one. It is an earlier one if the messages waited for the disk."""
-        found = Records(events, {}, []).event_at(event)
+        found = records.event_at(event)
         return int(found.cause) if found.kind == "write" else event
 
     def group_around(self, server: str, size: int) -> list[str]:

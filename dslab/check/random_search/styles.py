@@ -166,14 +166,20 @@ class Watcher:
 
     def _is_cue(self, sim: Simulation) -> bool:
         assert sim.recorder is not None
-        messages, events, clients = sim.recorder.messages, sim.recorder.events, sim.system.clients
-        fresh, self.read = messages[self.read :], len(messages)
-        if not fresh or fresh[-1][0] not in self.nemesis.servers:
+        recorder, clients = sim.recorder, sim.system.clients
+        first, self.read = self.read, len(recorder.messages)
+        if first >= self.read:
             return False
-        server, _, _, event, *_ = fresh[-1]
-        sent = [(target, m) for _, target, m, sent_in, *_ in fresh if sent_in == event]
-        _, kind, _, _, received, _ = events[self.nemesis.trigger_of(events, event)]
-        sender, _, heard, *_ = messages[received] if kind == "deliver" else (server, None, None)
+        fresh = list(recorder.select_messages("source", "target", "body", "sent_event", start=first))
+        server, _, _, event = fresh[-1]
+        if server not in self.nemesis.servers:
+            return False
+        sent = [(target, m) for _, target, m, sent_in in fresh if sent_in == event]
+        trigger = recorder.event_at(self.nemesis.trigger_of(recorder, event))
+        kind, sender, heard = trigger.kind, server, None
+        if kind == "deliver":
+            received = recorder.message_at(trigger.message)
+            sender, heard = received.source, received.body
         types = frozenset(type(m) for _, m in sent)
         experience, step = self.nemesis.experience, (type(heard), types)
         experience.steps[step] += 1

@@ -66,8 +66,8 @@ class ProgramNemesis(Nemesis):
         """Whether a client has no open request."""
         return "retry" not in self.sim.hosts[client].timers
 
-    def trigger_of(self, events: list[Any], event: int) -> int:
-        return trigger_of(Records(events, {}, []), event)
+    def trigger_of(self, records: Records, event: int) -> int:
+        return trigger_of(records, event)
 
     def partition(self, group: list[str], split_clients: bool = False) -> None:
         super().partition(group)
