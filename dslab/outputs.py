@@ -178,10 +178,30 @@ def _keep_and_say(path: Path, has_record: bool) -> None:
     print(f"{path} {why}; that version has been kept as {keep(path).name}", file=sys.stderr)
 
 
-def replace_file(path: Path, data: str | bytes) -> None:
+def replace_file(path: Path, data: str | bytes, *, mode: int | None = None) -> None:
     """Writes a file in one step and asks nothing: for a place that is the caller's own. Raises OSError."""
-    with _replacing(path) as (file, _):
+    with _replacing(path) as (file, draft):
         file.write(_bytes(data))
+        if mode is not None:
+            draft.chmod(mode)
+
+
+@contextmanager
+def drafted(path: Path, data: bytes, draft: Path) -> Iterator[None]:
+    """As `replace_file` in two steps, so that several files can be on the disk before the first is replaced.
+
+    The data is written to `draft`, which replaces `path` if the block ends without an error. The caller names the
+    draft, so that the run after a killed one leaves none behind. A new file that begins with `#!` is made executable.
+    """
+    draft.unlink(missing_ok=True)
+    with _replacing(path, tidy=False, draft=draft) as (file, _):
+        file.write(data)
+        file.flush()
+        os.fsync(file.fileno())
+        file.close()  # an update may have more drafts than a process may have open files
+        if data.startswith(b"#!") and not path.exists():
+            draft.chmod(0o755)
+        yield
 
 
 def keep(path: Path) -> Path:
@@ -420,13 +440,14 @@ def _lock(descriptor: int) -> bool:
 
 
 @contextmanager
-def _replacing(path: Path, tidy: bool = True, private: bool = False) -> Iterator[tuple[BinaryIO, Path]]:
+def _replacing(path: Path, tidy: bool = True, private: bool = False,
+               draft: Path | None = None) -> Iterator[tuple[BinaryIO, Path]]:
     """A draft beside `path`, which takes its place at the end. With `tidy`, drafts left an hour ago are removed."""
     for old in path.parent.glob(f".*{_DRAFT}") if tidy else ():
         with suppress(OSError):
             if old.stat().st_mtime < time.time() - 3600:
                 old.unlink()
-    draft = path.with_name(f".{secrets.token_hex(8)}{_DRAFT}")
+    draft = draft or path.with_name(f".{secrets.token_hex(8)}{_DRAFT}")
     try:
         with open(draft, "xb", opener=partial(os.open, mode=0o600 if private else 0o666)) as file:
             with suppress(OSError):

@@ -319,11 +319,11 @@ def test_a_read_only_folder_is_one_sentence(course, monkeypatch):
 
 
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="needs /dev/full, which Linux has")
-def test_a_full_disk_is_one_sentence(course):
+def test_a_full_disk_is_one_sentence(course, monkeypatch):
     """The system refuses the first file that is written."""
     course.ensure()
     (course.root / "requirements.txt").write_text("x==2\n", "utf-8")
-    course.record.with_suffix(".new").symlink_to("/dev/full")
+    monkeypatch.setattr(module, "replace_file", lambda _, text: Path("/dev/full").write_text(text, "utf-8"))
     with pytest.raises(SetupError, match=r"^Cannot write .*, because a disk is full: free 1 GB .* run the same"):
         again(course).ensure()
 

@@ -36,6 +36,7 @@ from dslab.commands.installers import (
 from dslab.commands.link import Link, python_path, site_packages
 from dslab.extras import EXTRAS, NO_WHEEL, unfinished_mark
 from dslab.locks import take_lock
+from dslab.outputs import replace_file
 from dslab.places import ROOT
 
 ANNOUNCEMENTS = "@jupyterlab/apputils-extension:announcements"
@@ -113,9 +114,7 @@ class Environment:
 
     def write_record(self, state: str, **more: str) -> None:
         """Replace the record in one step, so that it is never seen half written."""
-        draft = self.record.with_suffix(".new")
-        draft.write_text(json.dumps({"state": state, **more}), encoding="utf-8")
-        draft.replace(self.record)
+        replace_file(self.record, json.dumps({"state": state, **more}))
 
     def ready(self) -> bool:
         """True if the environment is installed, and its Python imports the course from another folder."""
@@ -251,9 +250,7 @@ class Environment:
             self.tell(f"JupyterLab will ask whether to show news, because {file} is in an unrecognised format")
             return
         file.parent.mkdir(parents=True, exist_ok=True)
-        draft = file.with_suffix(".new")
-        draft.write_text(json.dumps(settings, indent=2), encoding="utf-8")
-        draft.replace(file)
+        replace_file(file, json.dumps(settings, indent=2))
 
     def empty(self) -> None:
         """Remove an environment that this module made and did not finish, or whose Python is gone."""

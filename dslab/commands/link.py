@@ -17,9 +17,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 from dslab.commands.installers import command_environment
+from dslab.outputs import replace_file
 from dslab.terminal import command_line
 
 LINK_NAME = "_dslab_courseware.pth"
+_READABLE = 0o644  # root's sandbox reads as nobody
 
 _FORWARDER_TITLE = '"""Forwards to the course, since Python has skipped its .pth file. See dslab/commands/link.py."""'
 _FORWARDER = """{title}
@@ -125,7 +127,7 @@ class Link:
         for site in site_packages(self.venv):
             with contextlib.suppress(OSError):
                 if not self._is_intact(site):  # a new file would lose the hidden mark, but only for a moment
-                    _replace(site / LINK_NAME, link_content(self.root))
+                    replace_file(site / LINK_NAME, link_content(self.root), mode=_READABLE)
             with contextlib.suppress(OSError):
                 self._write_forwarder(site)
         return not self.needs_repair()
@@ -173,15 +175,8 @@ class Link:
         if is_wanted:
             file.parent.mkdir(exist_ok=True)
             file.parent.chmod(0o755)
-            _replace(file, _FORWARDER.format(title=_FORWARDER_TITLE, folders=linked_folders(self.root)).encode())
-
-
-def _replace(file: Path, content: bytes) -> None:
-    """Write a file in one step, and not in place: it may be a hard link into uv's cache."""
-    draft = file.with_suffix(".new")
-    draft.write_bytes(content)
-    draft.chmod(0o644)  # root's sandbox reads as nobody
-    draft.replace(file)
+            forwarder = _FORWARDER.format(title=_FORWARDER_TITLE, folders=linked_folders(self.root))
+            replace_file(file, forwarder, mode=_READABLE)
 
 
 def _same_file(first: str, second: str | Path) -> bool:

@@ -6,11 +6,12 @@ import json
 import os
 import shutil
 from collections.abc import Iterator
+from contextlib import AbstractContextManager
 from pathlib import Path
 
 from dslab.commands.environment import SetupError
 from dslab.commands.ready import VERSION, version_in
-from dslab.outputs import RECORD
+from dslab.outputs import RECORD, drafted
 from dslab.places import PACKAGE as PACKAGE
 
 Files = dict[str, bytes]  # by their paths in the course's folder, with forward slashes
@@ -98,29 +99,16 @@ def read(path: Path) -> bytes | None:
         return None
 
 
-def draft(path: Path, data: bytes) -> Path:
-    """Write a hidden file beside `path`, through to the disk, that can take its place in one step."""
+def draft(path: Path, data: bytes) -> AbstractContextManager[None]:
+    """Write a hidden file beside `path`, which takes its place in one step when the `with` block ends."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    hidden = path.with_name(f".{path.name}{DRAFT}")
-    hidden.unlink(missing_ok=True)
-    try:
-        with hidden.open("xb") as file:
-            file.write(data)
-            file.flush()
-            os.fsync(file.fileno())
-    except OSError:
-        hidden.unlink(missing_ok=True)  # or a full disk would stay full
-        raise
-    if path.exists():
-        shutil.copymode(path, hidden)
-    elif data.startswith(b"#!"):
-        hidden.chmod(0o755)
-    return hidden
+    return drafted(path, data, path.with_name(f".{path.name}{DRAFT}"))
 
 
 def write(path: Path, data: bytes) -> None:
     """Write a file so that it is never seen half written."""
-    draft(path, data).replace(path)
+    with draft(path, data):
+        pass
 
 
 def remove(folder: Path, name: str) -> None:

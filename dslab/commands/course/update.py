@@ -59,20 +59,18 @@ def _back_up(folder: Path, plan: Plan) -> Path:
 def _apply(folder: Path, plan: Plan) -> None:
     """Write all new files beside their places, so that a full disk changes nothing. Then add, replace and remove."""
     drafts = {}
-    try:
+    with contextlib.ExitStack() as unfinished:
         for name, (_, new) in plan.changes.items():
             if new is not None:
-                drafts[name] = draft((folder / name).resolve(), new)
+                drafts[name] = unfinished.enter_context(contextlib.ExitStack())
+                drafts[name].enter_context(draft((folder / name).resolve(), new))
         for name in sorted(plan.changes, key=lambda name: (name not in drafts, plan.changes[name][0] is not None)):
             if read(folder / name) != plan.changes[name][0]:
                 raise CourseError(f"{name} was saved during the update: close it and run the same command again")
             if name in drafts:
-                drafts[name].replace((folder / name).resolve())
+                drafts[name].close()  # the draft takes the file's place
             else:
                 remove(folder, name)
-    finally:
-        for path in drafts.values():
-            path.unlink(missing_ok=True)
 
 
 def _trust(folder: Path, notebooks: Files) -> None:

@@ -5,13 +5,13 @@ from __future__ import annotations
 import hashlib
 import os
 import sys
-import tempfile
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext  # noqa: F401 - callers make a silent bar
 from pathlib import Path
 from typing import NamedTuple
 
 from dslab.caches import cache_path
+from dslab.outputs import replace_file
 from dslab.places import PACKAGE
 from dslab.sim import DslabError
 
@@ -78,11 +78,9 @@ def fetch(title: str, jars: Sequence[Jar], progress: Progress = bar_in_terminal)
         return
     try:
         folder().mkdir(parents=True, exist_ok=True)
-        with (tempfile.TemporaryDirectory(prefix=".fetching-", dir=folder()) as scratch,
-              progress(f"Fetching {title}", sum(jar.size for jar in missing)) as advance):
+        with progress(f"Fetching {title}", sum(jar.size for jar in missing)) as advance:
             for jar in missing:
-                (arrived := Path(scratch, jar.path.name)).write_bytes(_download(jar, advance))
-                arrived.replace(jar.path)
+                replace_file(jar.path, _download(jar, advance))
     except OSError as error:
         raise FetchError(f'{title} cannot be saved in "{folder()}" ({error.strerror}); set DSLAB_JARS to a writable '
                          "folder with enough free space") from None
