@@ -32,10 +32,13 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from itertools import count
 from pathlib import Path, PurePosixPath
-from typing import BinaryIO, NamedTuple, Self
+from typing import TYPE_CHECKING, BinaryIO, NamedTuple
 
 from dslab.disk_space import why_no_room
 from dslab.locks import take_lock
+
+if TYPE_CHECKING:  # pip loads this file through the build hook before it turns Python 3.10 away
+    from typing import Self
 
 RECORD = ".dslab-output"  # in a folder: a line of JSON on what it belongs to, then one for each file written
 _DRAFT = ".dslab-part"
