@@ -27,7 +27,7 @@ TREE = {
     "notebooks/source/workshops/two_more.py": "from dslab import Lab",
     "tests/a/helper.py": "from dslab.live import members",
     "tests/a/test_helped.py": "import helper",
-    "tests/a/test_old_name.py": "from dslab.protocols import raft_cases",
+    "tests/a/test_raft.py": "from dslab.protocols import raft",
     "tests/a/test_cell.py": "CELL = 'import os\\nfrom dslab import (\\n  Node, Lab)'",
     "tests/a/test_command.py": "run(['-m', 'dslab', 'grade'])\nopen('README.md')",
     "tests/a/test_wire.py": "import dslab.grading.student_process.wire_format\nINPUTS / 'histories'",
@@ -53,7 +53,7 @@ def root(tmp_path_factory):
 @pytest.mark.parametrize(("changed", "affected"), [
     ("dslab/sim/node.py", "cell one each"),
     ("dslab/protocols/ring/__init__.py", "one each"),
-    ("dslab/protocols/gone.py", "old_name fixture"),
+    ("dslab/protocols/gone.py", "raft fixture"),
     ("dslab/widgets/lab.py", "cell each"),
     ("dslab/widgets/static/lab.js", ""),
     ("dslab/live/process.py", "helped mirror"),

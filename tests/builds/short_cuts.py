@@ -47,7 +47,7 @@ for line in sys.stdin:
 SHORT_CUTS = {
     "raft-subclass": RAFT + "class MyRaft(kv_store.Server):\n    heartbeat = 60",
     "raft-other-name": "from dslab.protocols.kv_store import Server as MyRaft",
-    "raft-old-module": "from dslab.protocols.raft_prevote import Server as Base\nclass MyRaft(Base): pass",
+    "raft-extension": "from dslab.protocols.raft.prevote import Server as Base\nclass MyRaft(Base): pass",
     "raft-skeleton": RAFT + "class MyRaft(raft.steps.Skeleton): pass",
     "raft-composition": RAFT + COMPOSED,
     "raft-borrowed-methods": RAFT + "class MyRaft(Node): pass\nfor name, one in vars(raft.Server).items():\n"

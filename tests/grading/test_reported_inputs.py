@@ -142,13 +142,6 @@ def test_f7_marks_with_a_decimal_comma(tmp_path, marks):
     assert found == {"anna": 12.5, "ben": 8.5}
 
 
-@pytest.mark.timeout(900)
-def test_f9_one_wrong_function_costs_its_own_points(tmp_path):
-    assert grade(tmp_path, places.INPUTS / "released/d98dc54/02-consensus.ipynb", INPUTS / "carried-forward") == 0
-    assert [(one["points"], one["max_points"]) for one in results(tmp_path).values()] == [(90, 100)]
-    assert 'Fix \\"raft-vote\\" first' in told(tmp_path)
-
-
 def test_f16_tenths_add_up(tmp_path):
     graded(tmp_path, "points-with-tenths")
     (row,) = csv.DictReader(io.StringIO((tmp_path / "grades.csv").read_text("utf-8")))

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from dslab.commands.course.files import Files, read
 from dslab.commands.environment import ROOT
 
-_DOCSTRING = re.compile(rb'(?ms)^ *""".*?"""')
+_DOCSTRING = re.compile(rb'(?s)\A""".*?"""')
 _OLD_STEPS = re.compile(r"from dslab\.protocols import (\w+)_steps(?: as (\w+))?")
 
 
@@ -31,7 +31,7 @@ class Package:
         return None
 
     def _has(self, module: str, name: str) -> bool:
-        """Tell whether a module may offer a name. Some load names from a table, so any mention in code counts."""
+        """Tell whether a module may offer a name. Some load names from a table, so a mention is enough."""
         source = self._source(module)
         if source is None:
             return False
