@@ -33,7 +33,6 @@ from dslab.marks.holds.value import Excused, Final, Held
 from dslab.marks.identity.history import History
 from dslab.marks.lateness import Deadline
 from dslab.marks.manual_marks import is_begun
-from dslab.marks.old_records import upgraded_export
 from dslab.marks.overrides import grounds
 from dslab.marks.platforms.headings import cell_of, key, number_of
 from dslab.marks.platforms.origins import origins
@@ -42,6 +41,7 @@ from dslab.marks.platforms.times import time_of
 from dslab.marks.results import Entry, unmarked
 from dslab.marks.text import points_text, some, visible
 from dslab.marks.time_zones import CourseZone
+from dslab.marks.uploads.old_records import upgraded_export
 from dslab.outputs import Output
 
 Data = dict[str, Any]

@@ -6,8 +6,8 @@ import shutil
 import pytest
 
 from dslab.marks.export_record import Export
-from dslab.marks.old_records import cells_from_last_run, upgraded_export, upgraded_uploads
 from dslab.marks.platforms.tables import read_rows
+from dslab.marks.uploads.old_records import cells_from_last_run, upgraded_export, upgraded_uploads
 from dslab.marks.uploads.record import uploads_of
 from dslab.semester.people import roster_in
 from tests.places import ROOT

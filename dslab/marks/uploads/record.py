@@ -16,12 +16,12 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.marks.export_record import FILE, Export
-from dslab.marks.old_records import upgraded_uploads, uploads_from_export
 from dslab.marks.platforms.columns import maximum_of, platform_of
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, read_bytes
 from dslab.marks.uploads.download import EXCUSED, Download, Newest, is_same_mark
+from dslab.marks.uploads.old_records import upgraded_uploads, uploads_from_export
 from dslab.outputs import Output, is_same
 
 RECORD = "export/platform.json"
