@@ -38,7 +38,7 @@ install_uv() {
     if uv --version >/dev/null 2>&1; then return; fi
     "$PYTHON" -m venv --clear "$TOOLS/uv"
     "$TOOLS/uv/bin/pip" install --quiet --disable-pip-version-check \
-        "uv==$("$PYTHON" -c 'from dslab.commands.fetched_uv import UV_VERSION; print(UV_VERSION)')"
+        "uv==$("$PYTHON" -c 'from dslab.commands.setup.fetched_uv import UV_VERSION; print(UV_VERSION)')"
     mkdir -p "$TOOLS/bin"
     ln -sf "$TOOLS/uv/bin/uv" "$TOOLS/bin/uv"
     hash -r
@@ -122,7 +122,7 @@ install_optimised_environment() {
     if "$PYTHON" -m sysconfig | grep -e --enable-optimizations >/dev/null; then return; fi
     version=$("$PYTHON" -c 'import sysconfig; print(sysconfig.get_python_version())')
     install_uv && install_python "$version" && "$TOOLS/python$version/bin/python" -c \
-        'from dslab.commands.environment import Environment; Environment(quick_tests=True).ensure()' &&
+        'from dslab.commands.setup.environment import Environment; Environment(quick_tests=True).ensure()' &&
         spare_garbage_collections ".venv/lib/python$version/site-packages"
 }
 
@@ -146,7 +146,7 @@ install_peers() {
 
 # install_environment [tests=True] provides .venv, with the packages of all tests if asked.
 install_environment() {
-    "$PYTHON" -c "from dslab.commands.environment import Environment; Environment(${1-}).ensure()"
+    "$PYTHON" -c "from dslab.commands.setup.environment import Environment; Environment(${1-}).ensure()"
 }
 
 install_test_programs() {

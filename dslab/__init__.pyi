@@ -13,7 +13,7 @@ from dslab.check.exercises.runs import Exercise
 from dslab.check.explorer.explore import explore as explore
 from dslab.check.explorer.threads import explore_threads as explore_threads
 from dslab.check.invariants import check_trace as check_trace
-from dslab.check.progress import every_request_is_answered as every_request_is_answered
+from dslab.check.liveness.progress import every_request_is_answered as every_request_is_answered
 from dslab.check.random_faults import random_schedule as random_schedule
 from dslab.check.random_search.find import find_failure as find_failure
 from dslab.check.shrink import minimise as minimise

@@ -17,7 +17,7 @@ from dslab.commands.main import HANDED_OVER, build_parser
 # An argument sends these commands to another parser: the heading of that form, and its module.
 SECOND_FORMS = {
     "grade": ("grade (an exam)", "dslab.exams.marking"),
-    "release": ("release (the whole course)", "dslab.commands.course.release"),
+    "release": ("release (the whole course)", "dslab.release.release"),
 }
 INTRODUCTION = """\
 # Commands

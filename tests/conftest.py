@@ -50,13 +50,13 @@ else:
     from dslab.commands.components import why_missing
     from dslab.commands.surroundings import cannot_write
     from dslab.commands.test import QUICK
+    from dslab.common.locks import take_lock
+    from dslab.common.terminal import command_line
     from dslab.grading.running import worker
     from dslab.grading.running.worker_pool import Processes
-    from dslab.locks import take_lock
     from dslab.sandbox import confinement
     from dslab.sandbox.remedies import MANUAL
     from dslab.services.confined import after_hand_in
-    from dslab.terminal import command_line
     from tests.changes import Changes
     from tests.hard_timeout import HardTimeout
     from tests.selection.costs import PROPERTY, longest_first

@@ -13,7 +13,7 @@ import tempfile
 import tomllib
 from pathlib import Path
 
-from dslab.commands import pins
+from dslab.commands.setup import pins
 from tests.places import ROOT
 
 COMPILE = ["uv", "pip", "compile", "--quiet", "--universal", "--python-version", "3.11", "--no-header"]

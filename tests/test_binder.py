@@ -16,12 +16,12 @@ import pytest
 from jupyter_server.serverapp import ServerApp
 from traitlets.config import Application
 
-from dslab.commands.course.binder import launch_link
-from dslab.commands.course.files import CourseError
-from dslab.commands.environment import ANNOUNCEMENTS
-from dslab.commands.pins import read_pins
+from dslab.commands.setup.environment import ANNOUNCEMENTS
+from dslab.commands.setup.pins import read_pins
+from dslab.release.binder import launch_link
+from dslab.release.files import CourseError
 from dslab.services.java import jars
-from tests.commands.releases import release_course
+from tests.release.releases import release_course
 
 ROOT = Path(__file__).resolve().parents[1]
 BINDER = ROOT / "binder"

@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from dslab.commands.environment import SetupError
+from dslab.commands.setup.environment import SetupError
 from dslab.commands.test import changed_files
 from tests.changes import Changes, loads_anything
 from tests.places import ROOT

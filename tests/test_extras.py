@@ -9,13 +9,13 @@ import zipfile
 import pytest
 
 from dslab import extras
-from dslab.commands import pins
-from dslab.commands.environment import Environment
-from dslab.commands.link import link_content, python_path
+from dslab.commands.setup import pins
+from dslab.commands.setup.environment import Environment
+from dslab.commands.setup.link import link_content, python_path
 from dslab.extras import EXTRAS, unfinished_mark
 from dslab.extras.first_import.confluent_kafka import MissingClientError
+from tests.commands.setup.test_setup import Scripted, path_without_uv
 from tests.places import ROOT
-from tests.test_setup import Scripted, path_without_uv
 
 IMPORT = "from confluent_kafka import version; print(version)"
 PROVIDE = "from dslab import extras; print(extras.provide({!r}))"

@@ -5,7 +5,7 @@ import pytest
 from dslab import Lab, Node, Operation, System, World, at, check_history, echo, linearizable, message, raft, simulate
 from dslab.protocols import gfs
 from dslab.sim import DslabError
-from dslab.widgets.missing_names import _note_missing_call
+from dslab.widgets.notebook.missing_names import _note_missing_call
 
 WRITE = Operation("a", "write", "x", 1, None, 0, 1)
 

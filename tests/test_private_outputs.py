@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from dslab.commands.main import main
+from dslab.common.outputs import Output, write_file
 from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, REPORTS, SEMESTER
-from dslab.outputs import Output, write_file
 from tests.exams.quiz import classes
 from tests.grading.test_autograder import notebook
 

@@ -9,7 +9,7 @@ from re import _parser
 
 import pytest
 
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 
 SYSTEM_MODULES = ("os", "fcntl", "signal", "socket", "select", "resource")
 # CPython leaves these out if the headers of its build lack them. conda builds with old headers, to run anywhere.

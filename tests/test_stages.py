@@ -11,9 +11,9 @@ import pytest
 import yaml
 
 from dslab.commands import test as command
-from dslab.commands.course.files import is_for_students
 from dslab.commands.outcomes import Outcome
 from dslab.commands.stages import FOLDERS, LANDING, STAGES, paths_of, quick_workers, workers_of
+from dslab.release.files import is_for_students
 from tests.places import ROOT
 
 WORKFLOW = ".github/workflows/ci.yml"
@@ -151,7 +151,7 @@ def test_the_hosted_workflow_has_a_job_for_each_stage_of_a_scheduled_full_run(ci
 @pytest.mark.parametrize(("cores", "gigabytes", "workers"), [(1, 8, 1), (6, 8, 6), (64, 64, 8), (64, 1, 2), (4, 0, 1)])
 def test_the_quick_run_uses_the_cores_that_the_memory_allows(monkeypatch, cores, gigabytes, workers):
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(cores)), raising=False)
-    monkeypatch.setattr("dslab.memory.free_bytes", lambda: gigabytes * 2**30)
+    monkeypatch.setattr("dslab.common.memory.free_bytes", lambda: gigabytes * 2**30)
     assert quick_workers() == workers
 
 
@@ -160,7 +160,7 @@ def test_the_quick_run_uses_the_cores_that_the_memory_allows(monkeypatch, cores,
 )
 def test_a_stage_uses_the_machine_but_keeps_its_minimum(monkeypatch, cores, gigabytes, workers):
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(cores)), raising=False)
-    monkeypatch.setattr("dslab.memory.free_bytes", lambda: gigabytes * 2**30)
+    monkeypatch.setattr("dslab.common.memory.free_bytes", lambda: gigabytes * 2**30)
     assert [workers_of("notebooks"), workers_of("browser")] == workers
 
 

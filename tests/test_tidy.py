@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from dslab.joiner import join
+from dslab.common.joiner import join
 from tests import tidy
 from tests.joined_scripts import joined_scripts
 

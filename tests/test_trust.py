@@ -16,9 +16,9 @@ from nbformat.sign import NotebookNotary
 from dslab.authoring.cli import LIST, list_notebooks
 from dslab.authoring.course import sources_in
 from dslab.authoring.folders import notebook_place
-from dslab.commands.course.files import RELEASED
-from dslab.commands.course.given import given_in, to_json
 from dslab.commands.trust import trust_course_in_use, trust_notebooks
+from dslab.release.files import RELEASED
+from dslab.release.given import given_in, to_json
 
 ROOT = Path(__file__).resolve().parents[1]
 

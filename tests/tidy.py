@@ -17,8 +17,8 @@ from pathlib import Path
 
 from dslab.commands.components import find, why_missing
 from dslab.commands.test import install_packages, node_version, why_too_old
-from dslab.joiner import JoinError
-from dslab.joiner.modules import read_module
+from dslab.common.joiner import JoinError
+from dslab.common.joiner.modules import read_module
 from tests.joined_scripts import joined_scripts
 
 ROOT = Path(__file__).resolve().parents[1]

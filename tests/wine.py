@@ -50,7 +50,7 @@ RANDOM_BYTES = {
     "prng.s": ".globl ProcessPrng\nProcessPrng: sub $40, %rsp; call *__imp_SystemFunction036(%rip)\n"
               "movzbl %al, %eax; add $40, %rsp; ret\n",
 }
-SET_UP = "from dslab.commands.environment import Environment; Environment().ensure()"
+SET_UP = "from dslab.commands.setup.environment import Environment; Environment().ensure()"
 # The program of the Windows Python. It saves the notebook before each cell, so that one sees where it hangs.
 EXECUTE = """
 import sys, nbclient, nbformat

@@ -12,22 +12,22 @@ from pathlib import Path
 import nbformat
 from nbformat import NotebookNode
 
-from dslab.arguments import Parser
 from dslab.authoring.beside import files_beside, files_for_proofs, grading_warnings, may_be_ungradable
 from dslab.authoring.cells import BuildError, Source, raise_together
 from dslab.authoring.compare import first_difference
-from dslab.authoring.conditions import condition_mistakes
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.edits import digests_of, find_edit, keep_copy, last_built, record_built, write_built
 from dslab.authoring.execute import ExecutionError, Labs, execute
 from dslab.authoring.figures.files import renew_figures
 from dslab.authoring.folders import LESSON, NOTEBOOKS, OPENING, folder_of, notebook_name, notebook_place
 from dslab.authoring.generated import record_numbers, renew_files, showing_contents, stale_sources
+from dslab.authoring.lint.conditions import condition_mistakes
+from dslab.authoring.lint.names import breaches
+from dslab.authoring.lint.omissions import warnings_of
+from dslab.authoring.lint.style import advice, time_mistakes
 from dslab.authoring.mark_changes import mark_warnings
-from dslab.authoring.names import breaches
 from dslab.authoring.new_part import hidden_check_warnings, write_new_part
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
-from dslab.authoring.omissions import warnings_of
 from dslab.authoring.outline import OUTLINE
 from dslab.authoring.parts import parts_of
 from dslab.authoring.proofs import error_place, judged_mutants, prove, unprovable
@@ -35,12 +35,12 @@ from dslab.authoring.quotations import stale_quotations
 from dslab.authoring.replies import record_replies
 from dslab.authoring.schedule import schedule_warnings
 from dslab.authoring.source import read_source, recall_warnings, with_text_cells_named
-from dslab.authoring.style import advice, time_mistakes
 from dslab.authoring.tables import overload_warnings
-from dslab.contents import COURSE_DATA, why_outdated
-from dslab.outputs import Output, OutputError
-from dslab.places import PACKAGE
-from dslab.terminal import command_line
+from dslab.common.arguments import Parser
+from dslab.common.contents import COURSE_DATA, why_outdated
+from dslab.common.outputs import Output, OutputError
+from dslab.common.places import PACKAGE
+from dslab.common.terminal import command_line
 from dslab.widgets.png import add_pngs
 
 LIST = PACKAGE / "notebooks.sha256"

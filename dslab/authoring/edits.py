@@ -14,8 +14,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.authoring.cells import Source
-from dslab.disk_space import why_no_room
-from dslab.outputs import OutputError, replace_file
+from dslab.common.disk_space import why_no_room
+from dslab.common.outputs import OutputError, replace_file
 
 BUILT = Path("source/built.txt")
 KEPT = Path("source/kept")  # students get nothing below source/

@@ -10,13 +10,13 @@ from dslab.authoring.course import Course
 from dslab.authoring.edits import find_edit, keep_copy, last_built, record_built, write_built
 from dslab.authoring.folders import notebook_name
 from dslab.authoring.glossary import GLOSSARY, glossary_of
+from dslab.authoring.lint.stale import stale_in
 from dslab.authoring.originals import originals_of
 from dslab.authoring.outline import course_data_of, notes_of, outline_of
 from dslab.authoring.questions import problems_of
 from dslab.authoring.source import read_source
-from dslab.authoring.stale import stale_in
 from dslab.authoring.tables import teaching_page_of
-from dslab.contents import CELLS, COURSE_DATA, NOTES, OUTLINE, PROBLEMS
+from dslab.common.contents import CELLS, COURSE_DATA, NOTES, OUTLINE, PROBLEMS
 
 # In this order: the course's data vouch for the outline, and the page reads both.
 FILES: dict[Path, Callable[[Path], str | None]] = {

@@ -9,7 +9,7 @@ from dslab.authoring.course import Course
 from dslab.authoring.folders import notebook_name
 from dslab.authoring.schedule import Schedule, Work
 from dslab.authoring.weights import read_weights
-from dslab.contents import Contents, contents_in
+from dslab.common.contents import Contents, contents_in
 from dslab.sim.wording import listed
 
 

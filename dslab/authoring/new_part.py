@@ -12,8 +12,8 @@ from dslab.authoring.course import PART_NAME
 from dslab.authoring.folders import LESSON, all_sources_in, is_workshop, notebook_name
 from dslab.authoring.parts import Part
 from dslab.authoring.settings import suggestion
-from dslab.outputs import replace_file
-from dslab.terminal import command_line
+from dslab.common.outputs import replace_file
+from dslab.common.terminal import command_line
 
 LONGEST_NAME = 40  # a cell's id begins with it, and has at most 64 characters
 _CELL_NAME = re.compile(r'(?m)^# %%.*?\bname="(.+?)"')

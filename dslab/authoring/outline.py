@@ -1,4 +1,4 @@
-"""Writes the files that `dslab/contents.py` reads: the outline of the notebooks, the course's data, and its notes."""
+"""Writes the files that `common/contents.py` reads: the outline of the notebooks, the course's data, and its notes."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from typing import Any
 from dslab.authoring.cells import TASK, Source, SourceCell
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import notebook_name, notebook_place
+from dslab.authoring.lint.rules import BUILD_TAGS
 from dslab.authoring.parts import CLAIM, PROOF, Part, parts_in, parts_of, title_of
 from dslab.authoring.plain_checks import as_run
-from dslab.authoring.rules import BUILD_TAGS
 from dslab.authoring.schedule import schedule_of
 from dslab.authoring.settings import read_settings
 from dslab.authoring.source import read_source
-from dslab.contents import OUTLINE, choice_digest
+from dslab.common.contents import OUTLINE, choice_digest
 from dslab.grading.reading.program_cells import program_cell
 
 __all__ = ["OUTLINE", "TASK", "course_data_of", "notes_data", "notes_of", "outline_of", "title_of"]

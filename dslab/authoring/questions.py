@@ -14,7 +14,7 @@ from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.course import read_course
 from dslab.authoring.settings import read_settings
 from dslab.authoring.source import read_source
-from dslab.contents import PROBLEMS
+from dslab.common.contents import PROBLEMS
 from dslab.grading.reading.cell_names import defined_names, import_statements
 from dslab.problems import FalseLine, Problem
 from dslab.problems.answering import run_in

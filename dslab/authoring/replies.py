@@ -10,7 +10,7 @@ from dslab.authoring.cells import Source, SourceCell, short_name
 from dslab.authoring.edits import write_built
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.proofs import run_model_answers, unprovable
-from dslab.check.expected_replies import DIRECTIVE, OPTIONAL, REQUIRED
+from dslab.check.liveness.expected_replies import DIRECTIVE, OPTIONAL, REQUIRED
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.running.worker_pool import CallError, DiedError

@@ -11,7 +11,7 @@ from dslab.authoring.cells import BuildError
 from dslab.authoring.course import Course
 from dslab.authoring.expected import expected_problems, expected_reading, problem_number
 from dslab.authoring.folders import LESSON, is_workshop, notebook_name
-from dslab.authoring.omissions import needs_of
+from dslab.authoring.lint.omissions import needs_of
 from dslab.authoring.parts import Part, parts_of
 from dslab.authoring.quiz import quizzed_notebooks
 from dslab.authoring.settings import Settings, read_settings

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from dslab.authoring.cells import BuildError
-from dslab.pasted import parse_toml, pasted_hint, with_plain_spaces
+from dslab.common.pasted import parse_toml, pasted_hint, with_plain_spaces
 
 _KINDS = {str: "a quoted string", int: "a whole number", float: "a number", bool: "true or false", dict: "a table",
           list: "a list"}

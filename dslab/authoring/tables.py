@@ -17,7 +17,7 @@ from dslab.authoring.schedule import FINAL, MIDTERM, PROJECT, Schedule, Work, dr
 from dslab.authoring.settings import read_settings, suggestion
 from dslab.authoring.source import read_source
 from dslab.authoring.workload import PartMinutes, minutes_beside_exercises, part_minutes
-from dslab.contents import Exercise, read_contents
+from dslab.common.contents import Exercise, read_contents
 from dslab.sim.wording import count, listed
 
 _BEGIN = re.compile(r"<!-- generated: (.*?) -->")

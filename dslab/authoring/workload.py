@@ -9,9 +9,9 @@ from typing import NamedTuple
 from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.expected import PROBLEM, expected_problems, expected_reading, problem_number
 from dslab.authoring.folders import notebook_name
+from dslab.authoring.lint.rules import BUILD_TAGS
 from dslab.authoring.parts import Part
 from dslab.authoring.questions import keys_in
-from dslab.authoring.rules import BUILD_TAGS
 from dslab.authoring.schedule import Schedule, Work
 from dslab.authoring.settings import read_settings
 from dslab.authoring.source import read_source

@@ -6,7 +6,7 @@ from dslab.authoring.build_titles import build_labels
 from dslab.authoring.cells import Source
 from dslab.authoring.course import Course
 from dslab.authoring.folders import is_workshop, notebook_name
-from dslab.authoring.omissions import needs_of
+from dslab.authoring.lint.omissions import needs_of
 from dslab.authoring.parts import parts_of
 
 

@@ -7,8 +7,8 @@ from typing import Any
 from dslab.sim import Trace
 from dslab.sim.case import Case
 
-from .expected_replies import answered_controls
 from .grading_mode import is_grading
+from .liveness.expected_replies import answered_controls
 from .missed_faults import missed_faults
 
 MOST_REASONS = 5  # of one cell

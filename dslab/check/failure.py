@@ -11,7 +11,7 @@ from dslab.sim.case import Case
 from .assumptions import excuses
 from .explorer.counterexample import NO_HANDLER_FAILS, failed
 from .invariants import AFTER_FAULTS, NOT_YET, VIOLATED, Verdict, verdicts_on
-from .progress import find_stall, unanswered
+from .liveness.progress import find_stall, unanswered
 
 
 class Failure(NamedTuple):

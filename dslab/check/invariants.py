@@ -11,8 +11,8 @@ from dslab.sim.errors import NotRecorded
 from dslab.sim.properties import RESERVED, Judged, named_apart, not_recorded, set_own
 from dslab.sim.records import records_of
 
-from .calm import Calm
 from .clock import ClockedWorld, Tick, moments, needs_an_event
+from .liveness.calm import Calm
 
 HELD, VIOLATED, NOT_YET, REACHED, NOT_EVALUABLE = "held", "violated", "not yet", "reached", "not evaluable"
 AFTER_FAULTS = "after faults"

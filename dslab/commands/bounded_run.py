@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from dslab.limits import RUN_MESSAGES, RUN_VALUES
+from dslab.common.limits import RUN_MESSAGES, RUN_VALUES
 
 SETTLED_MS = 30_000     # after the last action; what the course's systems still do then, they go on doing
 

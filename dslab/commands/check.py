@@ -10,10 +10,10 @@ from math import isfinite
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from dslab.arguments import Parser, whole_number
-from dslab.commands.environment import say
 from dslab.commands.run import WrongArgumentError
-from dslab.outputs import OutputError, check_file, marked, write_file
+from dslab.commands.setup.environment import say
+from dslab.common.arguments import Parser, whole_number
+from dslab.common.outputs import OutputError, check_file, marked, write_file
 
 SHOWN = 12          # operations of an order that are printed
 LONGEST = 400       # characters of an error
@@ -93,7 +93,7 @@ def contradiction(verdict: Any, history: Read) -> list[Any]:
 def picture(verdict: Any, history: Read, title: str) -> str:
     """A violation as SVG."""
     from dslab.view.history import history_chart
-    from dslab.view.historypicture import history_picture
+    from dslab.view.still.historypicture import history_picture
 
     names = ("process", "do", "key", "argument", "result", "invoked", "completed", "status")
     plain = [{name: getattr(one, name) for name in names} for one in contradiction(verdict, history)]

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from dslab.places import ROOT
+from dslab.common.places import ROOT
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, how_to_fetch
 from dslab.services.java.installed import find as find_installed
 from dslab.services.java.runtime import find_java

@@ -8,11 +8,11 @@ import subprocess
 import sys
 
 from dslab.commands.components import PARTS, find, pythons
-from dslab.commands.environment import Environment
 from dslab.commands.hub import on_hub, python_of_notebooks
-from dslab.commands.link import Link
-from dslab.places import ROOT
-from dslab.terminal import command_line
+from dslab.commands.setup.environment import Environment
+from dslab.commands.setup.link import Link
+from dslab.common.places import ROOT
+from dslab.common.terminal import command_line
 
 _TRIAL_SECONDS = 120
 

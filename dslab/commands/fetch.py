@@ -7,7 +7,7 @@ import sys
 from collections.abc import Sequence
 
 from dslab import extras
-from dslab.arguments import Parser
+from dslab.common.arguments import Parser
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 
 

@@ -13,10 +13,8 @@ import sys
 import webbrowser
 from pathlib import Path
 
-from dslab.commands.course.files import STATE
-from dslab.commands.course.installed import copy_notebooks
-from dslab.commands.environment import ROOT, Environment, SetupError, say
 from dslab.commands.ready import course_around
+from dslab.commands.setup.environment import ROOT, Environment, SetupError, say
 from dslab.commands.surroundings import (
     cannot_write,
     lead_to_course,
@@ -26,7 +24,9 @@ from dslab.commands.surroundings import (
     spare_proxies,
 )
 from dslab.commands.trust import LIST, trust_notebooks
-from dslab.contents import read_outline
+from dslab.common.contents import read_outline
+from dslab.release.files import STATE
+from dslab.release.installed import copy_notebooks
 
 FIRST_NOTEBOOK = "00-start-here.ipynb"
 FIRST_PORT = 8888

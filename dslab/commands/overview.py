@@ -5,7 +5,7 @@ from __future__ import annotations
 import textwrap
 from collections.abc import Mapping
 
-from dslab.arguments import Parser
+from dslab.common.arguments import Parser
 
 READERS = {
     "for students": ("lab", "update", "grade", "project", "exam", "fetch", "doctor"),

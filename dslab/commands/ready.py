@@ -9,9 +9,9 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from dslab.host import current_host, current_request, has_extension
-from dslab.places import ROOT
-from dslab.terminal import command_line
+from dslab.common.host import current_host, current_request, has_extension
+from dslab.common.places import ROOT
+from dslab.common.terminal import command_line
 
 NEEDED = ("anywidget", "ipywidgets", "matplotlib", "networkx", "numpy")
 VERSION = "notebooks/.version"  # the package's version, where notebooks travel without pyproject.toml

@@ -22,7 +22,7 @@ def quick_workers() -> int:
 
 
 def _workers_that_fit(bytes_each: int) -> int:
-    from dslab.memory import free_bytes
+    from dslab.common.memory import free_bytes
 
     cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     return max(1, min(cores, _MOST_WORKERS, free_bytes() // bytes_each))

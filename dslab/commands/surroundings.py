@@ -9,8 +9,8 @@ import tempfile
 from collections.abc import Iterator, MutableMapping
 from pathlib import Path
 
-from dslab.commands.environment import ROOT, say
-from dslab.commands.link import linked_folders
+from dslab.commands.setup.environment import ROOT, say
+from dslab.commands.setup.link import linked_folders
 
 ENOUGH = 64 * 1024  # bytes; a full disk may still take a small file
 BASHRC = Path(__file__).with_name("terminal.bash")

@@ -9,9 +9,9 @@ from contextlib import redirect_stdout
 from pathlib import Path
 from types import FunctionType, ModuleType, SimpleNamespace
 
-from dslab.arguments import number, whole_number
-from dslab.commands.environment import Environment, inside
-from dslab.places import PACKAGE
+from dslab.commands.setup.environment import Environment, inside
+from dslab.common.arguments import number, whole_number
+from dslab.common.places import PACKAGE
 
 SYSTEM_HELP = "a protocol in dslab.protocols (such as paxos), a FILE.py that defines `system`, or FILE.py:NAME"
 

@@ -10,8 +10,8 @@ import contextlib
 import hashlib
 from pathlib import Path
 
-from dslab.commands.environment import ROOT
 from dslab.commands.ready import course_around
+from dslab.commands.setup.environment import ROOT
 
 LIST = ROOT / "dslab" / "notebooks.sha256"
 SEEN = "dslab"  # in place of an algorithm: the file with this digest has been signed

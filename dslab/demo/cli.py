@@ -8,17 +8,17 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from dslab.arguments import Parser
 from dslab.authoring.cells import BuildError
 from dslab.authoring.folders import NOTEBOOKS
-from dslab.commands.environment import say
 from dslab.commands.lab import browser_at_hand
+from dslab.commands.setup.environment import say
+from dslab.common.arguments import Parser
+from dslab.common.disk_space import why_no_room
+from dslab.common.outputs import OutputError, make_folder
+from dslab.common.terminal import command_line
 from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, INSTRUCTOR, REPORTS, SEMESTER, sample_files
-from dslab.disk_space import why_no_room
-from dslab.outputs import OutputError, make_folder
 from dslab.sandbox import confinement
 from dslab.sandbox.remedies import MANUAL
-from dslab.terminal import command_line
 from dslab.week import cli as week
 from dslab.week.trust import lies_in
 

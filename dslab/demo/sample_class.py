@@ -19,7 +19,7 @@ from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import read_source
-from dslab.first_answers import IN_NOTEBOOK, Records, stored
+from dslab.common.first_answers import IN_NOTEBOOK, Records, stored
 from dslab.grading.reading.regions import as_model_answer, with_marker
 from dslab.week.answers.catalogue import catalogue_of
 

@@ -11,10 +11,12 @@ from random import Random
 
 from tqdm import tqdm
 
-from dslab.arguments import Parser, whole_number
 from dslab.check.exercises.own_work import BUILDS
-from dslab.contents import COURSE_DATA, OUTLINE, course_folder, why_outdated
-from dslab.disk_space import why_no_room
+from dslab.common.arguments import Parser, whole_number
+from dslab.common.contents import COURSE_DATA, OUTLINE, course_folder, why_outdated
+from dslab.common.disk_space import why_no_room
+from dslab.common.outputs import OutputError, marked, write_file
+from dslab.common.places import ROOT
 from dslab.exams import choice, pages, paper, written
 from dslab.exams.audit import audit, transcript
 from dslab.exams.compose import PLANS, plan_for, practice_exam, why_no_exam
@@ -30,8 +32,6 @@ from dslab.exams.written_tasks import lacks_points
 from dslab.marks.platforms.class_list import Student, is_group_worksheet, read_class
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.text import SPELLING, some, visible
-from dslab.outputs import OutputError, marked, write_file
-from dslab.places import ROOT
 
 _LONGEST_LINE = 300  # characters of a text on the cover
 _whole = whole_number(1, 100_000)

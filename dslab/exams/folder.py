@@ -14,6 +14,7 @@ from pathlib import Path
 from string import ascii_uppercase
 from typing import Any, NamedTuple
 
+from dslab.common.outputs import Output, make_folder
 from dslab.exams import pages, paper, repeats
 from dslab.exams.compose import PLANS, SCHEMA, digest, exam_for, minutes_for, plan_for, topics_for, versions_for
 from dslab.exams.midterms import NOBODY, Midterms
@@ -29,7 +30,6 @@ from dslab.marks.platforms.feedback import moodle_name
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports_folder import earlier_exams
-from dslab.outputs import Output, make_folder
 
 Data = dict[str, Any]
 SHORTEST_SEED = 12  # characters; a shorter one can be found by trying

@@ -18,8 +18,9 @@ from typing import Any
 
 from markupsafe import Markup
 
-from dslab.arguments import Parser
-from dslab.disk_space import why_no_room
+from dslab.common.arguments import Parser
+from dslab.common.disk_space import why_no_room
+from dslab.common.outputs import Output, OutputError
 from dslab.exams import pages
 from dslab.exams.accepted import AcceptedAnswers
 from dslab.exams.compose import digest
@@ -62,7 +63,6 @@ from dslab.marks.results import (
     result_for,
 )
 from dslab.marks.text import LONGEST_PAGE, some, visible
-from dslab.outputs import Output, OutputError
 
 Data = dict[str, Any]
 _DEFENCE: Problem = {  # takes the place of each question that a quiz could not generate

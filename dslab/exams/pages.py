@@ -13,6 +13,9 @@ from typing import Any
 from jinja2 import Environment
 from markupsafe import Markup, escape
 
+from dslab.common.joiner import join
+from dslab.common.limits import SAVED_EXAM_BYTES
+from dslab.common.templating import policy_digest, template_environment
 from dslab.exams import notebook
 from dslab.exams.cover import cover
 from dslab.exams.question import POINTS
@@ -20,11 +23,8 @@ from dslab.exams.scoring import share
 from dslab.exams.templates import topic_of
 from dslab.exams.written_sources import SHOWN
 from dslab.exams.written_text import with_text_forms
-from dslab.joiner import join
-from dslab.limits import SAVED_EXAM_BYTES
 from dslab.marks.results import MARK_HERE, REMARK_HERE
 from dslab.marks.text import LONGEST_PAGE
-from dslab.templating import policy_digest, template_environment
 from dslab.view.colours import css_for_pictures, css_variables
 
 Data = Mapping[str, Any]

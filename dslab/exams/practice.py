@@ -13,7 +13,7 @@ import anywidget
 import traitlets
 
 from dslab.check.exercises.own_work import BUILDS
-from dslab.contents import course_folder
+from dslab.common.contents import course_folder
 from dslab.exams import notebook, pages, scores
 from dslab.exams.compose import PLANS, plan_for, practice_exam, practice_question, topics_in
 from dslab.exams.question import POINTS
@@ -21,8 +21,8 @@ from dslab.exams.syllabus import NotInCourseError, Syllabus, read_syllabus
 from dslab.exams.templates import templates_of, topic_of
 from dslab.widgets.bundle import STATIC
 from dslab.widgets.note import show_note
+from dslab.widgets.notebook.shell import notebook_shell
 from dslab.widgets.onpage import InCell
-from dslab.widgets.shell import notebook_shell
 
 # These topics find their keys with real TLS, signatures or web servers.
 NOT_IN_A_BROWSER = ("certificates", "oauth", "recordings", "tokens")

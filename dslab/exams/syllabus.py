@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
-from dslab.contents import Contents, read_contents
+from dslab.common.contents import Contents, read_contents
 from dslab.exams.templates import topic_of, topics
 
 EXAM_NOTEBOOKS = {"midterm": "09-midterm", "final": "10-final"}

@@ -8,12 +8,12 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TypedDict
 
+from dslab.common.places import ROOT
 from dslab.exams.syllabus import Syllabus, read_syllabus, section_of
 from dslab.exams.written_tasks import with_points
 from dslab.exams.written_text import TextError, html_of
 from dslab.marks.assignment import number, total
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
-from dslab.places import ROOT
 
 SOURCES = ROOT / "notebooks" / "source"
 POINTS_A_MARK = 2  # of the notes, so that a point takes about a minute here too

@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from dslab.arguments import Parser, whole_number
-from dslab.outputs import OutputError, check_file, marked, write_file
+from dslab.common.arguments import Parser, whole_number
+from dslab.common.outputs import OutputError, check_file, marked, write_file
 
 from . import registry_cli
 from .election_figures import RANGES, plot_elections, range_text, table, usual_trials

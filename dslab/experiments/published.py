@@ -5,7 +5,7 @@ from __future__ import annotations
 import csv
 from functools import lru_cache
 
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 
 # A wheel has the notebooks inside the package, a clone beside it.
 DATA = (PACKAGE if (PACKAGE / "notebooks").is_dir() else PACKAGE.parent) / "notebooks" / "data"

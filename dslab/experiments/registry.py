@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from math import log, log2
 from typing import Any, NamedTuple
 
-from dslab.arguments import number, whole_number
+from dslab.common.arguments import number, whole_number
 
 from . import published
 

@@ -10,7 +10,7 @@ from itertools import product
 from pathlib import Path
 from typing import Any
 
-from dslab.arguments import whole_number
+from dslab.common.arguments import whole_number
 
 from .registry import EXPERIMENTS, MILLION, Experiment, Row
 

@@ -1,7 +1,7 @@
 """The packages that the first start leaves out, because they are large or do not exist for every system.
 
 `provide` installs one at its first use, but only into the course's own `.venv` or on Colab. Elsewhere, such as
-on a hub, it changes nothing and names the command. `commands/environment.py` does the installing.
+on a hub, it changes nothing and names the command. `commands/setup/environment.py` does the installing.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from dslab.places import ROOT
-from dslab.terminal import command_line
+from dslab.common.places import ROOT
+from dslab.common.terminal import command_line
 
 VENV = ROOT / ".venv"
 COLAB_MARK = Path(sys.prefix, "dslab-colab.installed")  # made by the first cell of a notebook for Colab
@@ -104,14 +104,16 @@ def _install(name: str) -> str:
     """
     import subprocess
 
-    from dslab.children import start_module
+    from dslab.common.children import start_module
 
     extra = EXTRAS[name]
     doing = f"Installing {extra.title} (about {extra.megabytes} MB). This happens only once."
     update = _progress_line(doing)
     outcome, said = "", b""
     try:
-        installer = start_module("dslab.commands.add_extra", name, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        installer = start_module(
+            "dslab.commands.setup.add_extra", name, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+        )
         for seconds in itertools.count(1):
             with suppress(subprocess.TimeoutExpired):
                 said = installer.communicate(timeout=1)[0]
@@ -132,7 +134,7 @@ def _progress_line(text: str) -> Callable[[str], None]:
     """Show a line, and return what changes it. Below a cell it is not saved; in a terminal it does not change."""
     if "ipykernel" in sys.modules:  # the build and the grader import it too, without running in a kernel
         from dslab.widgets.note import changing_note
-        from dslab.widgets.shell import notebook_shell
+        from dslab.widgets.notebook.shell import notebook_shell
 
         if notebook_shell():
             return changing_note(text)

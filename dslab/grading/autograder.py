@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from dslab.common.outputs import replace_file
 from dslab.grading.reading.assignment import read_assignment, read_instructors
 from dslab.grading.reading.course_folders import for_assignment
 from dslab.grading.reading.discovery import Found, find_hand_ins
@@ -19,7 +20,6 @@ from dslab.grading.scoring.points import visible_part
 from dslab.marks.assignment import Assignment
 from dslab.marks.reports import gradescope_json
 from dslab.marks.results import Result
-from dslab.outputs import replace_file
 from dslab.sandbox import confinement, landlock
 from dslab.sandbox.namespaces import give_to_nobody
 from dslab.sandbox.toolchains import why_exposed

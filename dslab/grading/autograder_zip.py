@@ -7,16 +7,16 @@ from collections.abc import Sequence
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-from dslab.arguments import Parser
+from dslab.common.arguments import Parser
+from dslab.common.outputs import OutputError, marked, write_file
+from dslab.common.places import PACKAGE, ROOT
+from dslab.common.terminal import command_line
 from dslab.grading.autograder import for_container
 from dslab.grading.cli import add_timeout
 from dslab.grading.reading.assignment import read_assignment, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, json_of, read_bytes
 from dslab.grading.reading.support_files import read_beside_assignment
-from dslab.outputs import OutputError, marked, write_file
-from dslab.places import PACKAGE, ROOT
-from dslab.terminal import command_line
 
 _MARK = b"An autograder written by dslab"
 

@@ -18,6 +18,7 @@ import pytest
 
 from dslab.check.exercises.modules import as_python, starred, written_file
 from dslab.check.grading_mode import GRADING
+from dslab.common.terminal import command_line
 from dslab.grading.own_assignment import duplicates_in, own_assignment
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, hand_in_of
@@ -25,7 +26,6 @@ from dslab.grading.running.merge import asked_names, merge
 from dslab.grading.scoring.partial_credit import ENDS_IN_FALSE
 from dslab.marks.assignment import Assignment, Cell
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
-from dslab.terminal import command_line
 
 
 def pytest_configure(config: pytest.Config) -> None:

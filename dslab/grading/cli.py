@@ -15,8 +15,11 @@ from typing import Any, NoReturn
 
 from tqdm import tqdm
 
-from dslab.arguments import Parser, whole
-from dslab.disk_space import why_no_room
+from dslab.common.arguments import Parser, whole
+from dslab.common.disk_space import why_no_room
+from dslab.common.limits import ANSWER_SECONDS, MB
+from dslab.common.memory import free_bytes
+from dslab.common.outputs import OutputError
 from dslab.grading.download import Download
 from dslab.grading.own_code import is_confirmed_as_own, is_in_own_course
 from dslab.grading.reading.assignment import assignment_of, read_assignment, read_instructors
@@ -34,7 +37,6 @@ from dslab.grading.running.executors import ClassroomError, Here, Machine
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
 from dslab.grading.self_grade import CAN_FORK, standing
 from dslab.grading.trial import faults_in_text
-from dslab.limits import ANSWER_SECONDS, MB
 from dslab.marks.assignment import Assignment
 from dslab.marks.front_page import front_page_in
 from dslab.marks.holds.doubt_kinds import KINDS
@@ -45,8 +47,6 @@ from dslab.marks.reports import check_reports, write_reports
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import NOT_A_NOTEBOOK, Entry
 from dslab.marks.text import points_text
-from dslab.memory import free_bytes
-from dslab.outputs import OutputError
 from dslab.sandbox import confinement
 from dslab.sandbox.remedies import NO_ISOLATION, USE_LINUX
 from dslab.sandbox.toolchains import why_exposed

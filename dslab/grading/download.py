@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, cast
 
+from dslab.common.outputs import Output, OutputError
 from dslab.grading.reading.discovery import Found
 from dslab.grading.reading.hand_in_file import HandInError, notebook_of
 from dslab.grading.running.merge import merge
@@ -19,7 +20,6 @@ from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports import earlier_hand_ins
 from dslab.marks.results import Entry, Result, Submission, flag, result_for, unmarked
 from dslab.marks.text import some, visible
-from dslab.outputs import Output, OutputError
 
 Data = dict[str, Any]
 FindAbsent = Callable[[Sequence[Data], Sequence[Data]], list[Data]]

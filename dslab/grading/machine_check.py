@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 
+from dslab.common.terminal import command_line
 from dslab.grading.student_process import fork_server, wire_format
 from dslab.grading.student_process.channel import Channel, ClosedError
 from dslab.sandbox import confinement, private_network
@@ -15,7 +16,6 @@ from dslab.sandbox.program_build import try_language, why_no_proc, why_not_walle
 from dslab.sandbox.toolchains import LANGUAGES, installed
 from dslab.services import confined
 from dslab.services.java.installed import PRODUCTS
-from dslab.terminal import command_line
 
 PYTHON_ANSWERS = "Python answers (every assignment not listed below)"
 PROGRAMS = "Programs (any-language; whole-quorum and the design project, if the answer is a program)"

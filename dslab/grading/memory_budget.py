@@ -4,9 +4,9 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from dslab import memory
+from dslab.common import memory
+from dslab.common.limits import MB
 from dslab.grading.reading.hand_in_file import HandInError
-from dslab.limits import MB
 from dslab.marks.results import Check
 from dslab.services.idle import describe_stopped, make_room
 

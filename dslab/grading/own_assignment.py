@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from dslab.check.exercises.duplicates import Duplicates, defines, find_duplicates
-from dslab.contents import CELLS, read_data
+from dslab.common.contents import CELLS, read_data
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.cell_code import names_in

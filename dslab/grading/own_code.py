@@ -6,9 +6,9 @@ import os
 import sys
 from pathlib import Path
 
-from dslab.contents import OUTLINE, read_outline
+from dslab.common.contents import OUTLINE, read_outline
+from dslab.common.places import ROOT
 from dslab.marks.text import visible
-from dslab.places import ROOT
 
 
 def _own_courses() -> list[Path]:

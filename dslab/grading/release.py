@@ -16,16 +16,16 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
-from dslab.arguments import Parser
-from dslab.disk_space import why_no_room
-from dslab.first_answers import remove_records
+from dslab.common.arguments import Parser
+from dslab.common.disk_space import why_no_room
+from dslab.common.first_answers import remove_records
+from dslab.common.outputs import Output, OutputError
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import NBGRADER_STUB, assignment_of, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, read_notebook
 from dslab.grading.reading.support_files import Beside, read_beside_assignment
 from dslab.grading.trial import try_assignment
-from dslab.outputs import Output, OutputError
 
 _TEXT_STUB = ("YOUR ANSWER HERE",)
 

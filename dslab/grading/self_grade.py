@@ -15,7 +15,8 @@ from typing import Any
 
 from dslab.check.exercises.modules import NO_MODULES, Modules, read_file, top_level, written_files
 from dslab.check.exercises.stubs import NOT_CHECKED
-from dslab.contents import course_folder, read_outline
+from dslab.common.contents import course_folder, read_outline
+from dslab.common.limits import ANSWER_SECONDS
 from dslab.grading.memory_budget import ADVICE, NO_ROOM, MemoryBudget
 from dslab.grading.own_assignment import duplicates_in, own_assignment
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, read_notebook
@@ -29,7 +30,6 @@ from dslab.grading.scoring.newer_python import python_warning
 from dslab.grading.scoring.points import grade_notebook
 from dslab.grading.scoring.shipped_solutions import BUILDS
 from dslab.grading.without_fork.in_process import ENDLESS, Job, run_in_process
-from dslab.limits import ANSWER_SECONDS
 from dslab.marks.assignment import Assignment, total
 from dslab.marks.results import Check
 from dslab.sandbox import confinement

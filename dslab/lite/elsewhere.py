@@ -22,7 +22,7 @@ _CALLS: list[tuple[Any, str, str]] = [
 ]
 # What the course imports only for work that a browser can't do.
 MODULES = {
-    **dict.fromkeys(("authlib", "flask", "requests", "werkzeug"), "real web servers"), "dslab.certificates": TLS,
+    **dict.fromkeys(("authlib", "flask", "requests", "werkzeug"), "real web servers"), "dslab.common.certificates": TLS,
     **dict.fromkeys(("grpc", "grpc_tools"), SOCKETS), **dict.fromkeys(("playwright", "psutil"), PROCESSES),
     **dict.fromkeys(("confluent_kafka", "kafka"), "real Kafka brokers"), "kazoo": "real ZooKeeper servers",
 }

@@ -20,10 +20,10 @@ from IPython.core.getipython import get_ipython
 from IPython.display import clear_output, display
 
 from dslab.sim import watchdog
-from dslab.widgets.magics import register_take_away
-from dslab.widgets.needed import Cell
-from dslab.widgets.shell import cell_errors, watch_cells
-from dslab.widgets.unreadable_answers import explain_unreadable_answers
+from dslab.widgets.notebook.magics import register_take_away
+from dslab.widgets.notebook.needed import Cell
+from dslab.widgets.notebook.shell import cell_errors, watch_cells
+from dslab.widgets.notebook.unreadable_answers import explain_unreadable_answers
 
 from . import browser, recorded
 from .elsewhere import NotHere, Refusals
@@ -63,7 +63,7 @@ class Runner:
         return reply | {"user_expressions": shell.user_expressions(content.get("user_expressions") or {})}
 
     def run_cell(self, raw_cell: str, *arguments: Any, **named: Any) -> Any:
-        """Also for the cells that `widgets/needed.py` runs unseen."""
+        """Also for the cells that `widgets/notebook/needed.py` runs unseen."""
         told = [] if self.refusals.told is None else self.refusals.told
         before, earlier = dict(self._shell.user_ns), len(told)
         result = self._run_cell(raw_cell, *arguments, **named)

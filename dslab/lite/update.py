@@ -17,10 +17,10 @@ from typing import Any
 
 from IPython.display import JSON
 
-from dslab.commands.course.cells import Notebook, directives, fingerprint, parse, to_bytes
-from dslab.commands.course.files import BACKUPS, Files, names_below
-from dslab.commands.course.given import Given, State, given_in
-from dslab.commands.course.plan import plan_update
+from dslab.release.cells import Notebook, directives, fingerprint, parse, to_bytes
+from dslab.release.files import BACKUPS, Files, names_below
+from dslab.release.given import Given, State, given_in
+from dslab.release.plan import plan_update
 
 STAMP = "dslab_site"    # in a notebook's metadata
 

@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from dslab.locks import take_lock
+from dslab.common.locks import take_lock
 
 PREFIX = "dslab-live-"
 LOCK = "lock"

@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any
 
+from dslab.common.outputs import Output, OutputError
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Final, Held
@@ -12,7 +13,6 @@ from dslab.marks.items import Item, items_csv, items_of, mean_of
 from dslab.marks.platforms.tables import csv_text, no_formula
 from dslab.marks.report_pages import TEMPLATES, page_from
 from dslab.marks.text import visible
-from dslab.outputs import Output, OutputError
 
 PAGE = "after-marking.html"
 TABLES = {name: f"after-marking-{name}.csv" for name in ("difficulty", "markers", "students")}

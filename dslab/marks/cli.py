@@ -12,7 +12,8 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, cast
 
-from dslab.arguments import Parser
+from dslab.common.arguments import Parser
+from dslab.common.outputs import Output, OutputError, check_file, write_file
 from dslab.marks.after_marking import FILES, write_after_marking
 from dslab.marks.export_record import FILE, Export, hold_waiting, unrecorded
 from dslab.marks.file_names import file_names
@@ -36,7 +37,6 @@ from dslab.marks.text import some, visible
 from dslab.marks.uploads.comparison import Comparison, Rulings
 from dslab.marks.uploads.download import Download
 from dslab.marks.uploads.record import RECORD, is_other_worksheet, uploads_of
-from dslab.outputs import Output, OutputError, check_file, write_file
 
 __all__ = ["FIRST", "KINDS", "LAST", "GradebookError", "Record", "add_marks", "fill_gradebook", "main"]
 

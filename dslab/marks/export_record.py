@@ -24,6 +24,7 @@ from pathlib import Path
 from typing import Any
 from zoneinfo import ZoneInfo
 
+from dslab.common.outputs import Output
 from dslab.marks.after_marking import write_after_marking
 from dslab.marks.gradebook_column import filled
 from dslab.marks.gradebook_rows import Rules, Settled, settle
@@ -42,7 +43,6 @@ from dslab.marks.results import Entry, unmarked
 from dslab.marks.text import points_text, some, visible
 from dslab.marks.time_zones import CourseZone
 from dslab.marks.uploads.old_records import upgraded_export
-from dslab.outputs import Output
 
 Data = dict[str, Any]
 FILE, COPIES = "export.json", "export"

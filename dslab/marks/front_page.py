@@ -13,6 +13,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any, cast
 
+from dslab.common.outputs import Output, record_of
 from dslab.marks.export_record import COPIES, Export, student_ids
 from dslab.marks.file_names import file_names
 from dslab.marks.gradebook_rows import Settled
@@ -29,7 +30,6 @@ from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.report_pages import TEMPLATES, page_from
 from dslab.marks.results import Entry, by_hand, unmarked
 from dslab.marks.text import some, visible
-from dslab.outputs import Output, record_of
 
 HandIns = Sequence[Mapping[str, Any]]
 Data = dict[str, Any]

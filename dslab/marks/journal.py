@@ -11,11 +11,11 @@ from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from dslab.common.outputs import Output
+from dslab.common.places import PACKAGE
 from dslab.marks.assignment import Assignment, Cell
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Result
-from dslab.outputs import Output
-from dslab.places import PACKAGE
 
 FOLDER = "finished"  # in the folder of the reports
 _OWN = "own-answers"  # a file, beside those of the hand-ins, which end in .json

@@ -8,7 +8,7 @@ from contextlib import AbstractContextManager, nullcontext, suppress
 from functools import partial
 from pathlib import Path
 
-from dslab.outputs import Output, record_of
+from dslab.common.outputs import Output, record_of
 
 # What the versions that kept no record have written.
 _REPORTS = ("results.json", "grades.csv", "integrity.csv", "summary.html", "by-hand*.csv", "*-feedback.zip",

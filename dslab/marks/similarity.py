@@ -12,9 +12,9 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import combinations
 
+from dslab.common.places import PACKAGE
 from dslab.marks.assignment import Assignment
 from dslab.marks.results import Check, Flag, flag
-from dslab.places import PACKAGE
 
 Run = tuple[str | int, ...]
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from dslab.check.exercises.printed import captured
 from dslab.check.invariants import NOT_EVALUABLE, VIOLATED, Verdict
-from dslab.check.progress import settled
+from dslab.check.liveness.progress import settled
 from dslab.protocols.offers import Offer, OfferError
 from dslab.sim.numpy_numbers import accepts_numpy
 from dslab.sim.schedule import Action, check_schedule

@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import asdict
 from urllib.parse import unquote
 
-from dslab import limits
+from dslab.common import limits
 from dslab.sim import DslabError, NodeError, Simulation
 
 from .setups import Position, Setup

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from dslab.check.invariants import Verdict
-from dslab.limits import SEARCH_EVENTS, SEARCH_RUNS
+from dslab.common.limits import SEARCH_EVENTS, SEARCH_RUNS
 
 from .setups import Position, Setup
 

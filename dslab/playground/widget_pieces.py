@@ -9,7 +9,7 @@ from typing import Any
 import ipywidgets
 import traitlets
 
-from dslab.contents import course_folder, read_outline
+from dslab.common.contents import course_folder, read_outline
 from dslab.widgets import bundle
 from dslab.widgets.onpage import InCell, OnPage
 

@@ -8,14 +8,14 @@ from typing import Any
 from IPython.display import display
 
 from dslab.check.exercises.feedback import CheckFailed
-from dslab.first_answers import Answers, as_literal
+from dslab.common.first_answers import Answers, as_literal
 from dslab.problems.problem import Problem, Result, WrongFormError
 from dslab.problems.runs import Run
 from dslab.sim.wording import listed
+from dslab.widgets.notebook.shell import request_of_person
 from dslab.widgets.progress.first_answers import ask_question, note_answers
 from dslab.widgets.progress.show import is_solved, record_question
 from dslab.widgets.progress.verdicts import open_card, right_card, wrong_card
-from dslab.widgets.shell import request_of_person
 
 _FILL_IN = "Fill in the cell above and run it."
 _FIND_RUN = "Run the lab's cell above, act in the lab, and then run this cell again."

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from dslab.first_answers import record_name
+from dslab.common.first_answers import record_name
 from dslab.sim import DslabError
 
 # What can become of a line, and how the reply to a student who picks it begins.

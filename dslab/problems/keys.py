@@ -7,11 +7,11 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-from dslab.contents import PROBLEMS, read_data
+from dslab.common.contents import PROBLEMS, read_data
 from dslab.problems.false_line import FalseLine
 from dslab.problems.problem import KEY_FILE, Problem
 from dslab.sim import DslabError
-from dslab.widgets.shell import notebook_shell
+from dslab.widgets.notebook.shell import notebook_shell
 
 
 @lru_cache(maxsize=512)

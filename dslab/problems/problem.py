@@ -11,7 +11,7 @@ from typing import Any
 
 from dslab.check.exercises.feedback import CheckFailed, stopped_answer, wrong_answer
 from dslab.check.exercises.printed import held_back
-from dslab.first_answers import record_name
+from dslab.common.first_answers import record_name
 from dslab.problems import limits
 from dslab.problems.reading import is_list, is_number, read_like, with_example
 from dslab.sim import DslabError

@@ -18,7 +18,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from dslab.caches import cache_path
+from dslab.common.caches import cache_path
 
 from .recipes import Recipe, recipe
 from .source import BuildError, Source

@@ -8,8 +8,8 @@ import sys
 from functools import cache
 from random import Random
 
+from dslab.common.system_calls import why_python_lacks
 from dslab.sim import NodeError
-from dslab.system_calls import why_python_lacks
 
 from .pipes import Start
 

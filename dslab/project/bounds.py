@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import count
 
-from dslab.limits import MB, TEAM_MEMORY, TEAM_SECONDS
+from dslab.common.limits import MB, TEAM_MEMORY, TEAM_SECONDS
 from dslab.project.files import ProjectError
 
 

@@ -8,10 +8,11 @@ from contextlib import closing, suppress
 from pathlib import Path, PurePosixPath
 from urllib.parse import unquote
 
-from dslab.disk_space import why_no_room, why_no_scratch
+from dslab.common.disk_space import why_no_room, why_no_scratch
+from dslab.common.limits import ANSWER_SKETCH_BYTES
+from dslab.common.outputs import Output, OutputError
 from dslab.grading.reading.submission_metadata import described
 from dslab.grading.scoring.newer_python import hold_project
-from dslab.limits import ANSWER_SKETCH_BYTES
 from dslab.live.keeper import ServiceError
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal, keep_result, kept_result
@@ -20,7 +21,6 @@ from dslab.marks.report_pages import table_page
 from dslab.marks.reports import check_reports, earlier_hand_ins, write_reports
 from dslab.marks.results import DESIGN, MACHINE, Entry, Result
 from dslab.marks.text import points_text, some
-from dslab.outputs import Output, OutputError
 from dslab.project.bounds import bounded
 from dslab.project.briefs import BRIEFS, Brief
 from dslab.project.dossier import dossier_of, notes_on_documents

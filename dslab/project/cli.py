@@ -7,8 +7,9 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from dslab.arguments import Parser
-from dslab.disk_space import why_no_room
+from dslab.common.arguments import Parser
+from dslab.common.disk_space import why_no_room
+from dslab.common.outputs import OutputError, check_file, marked, write_file
 from dslab.grading.own_code import is_confirmed_as_own, is_own_project
 from dslab.lessons.any_language.starting import LANGUAGES
 from dslab.live.keeper import ServiceError
@@ -17,7 +18,6 @@ from dslab.marks.report_pages import student_page
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry
 from dslab.marks.text import points_text, visible
-from dslab.outputs import OutputError, check_file, marked, write_file
 from dslab.project.briefs import BRIEFS
 from dslab.project.classroom import judge_class, marking_for
 from dslab.project.conflicts import describe_lost_files

@@ -8,11 +8,11 @@ from contextlib import suppress
 from pathlib import PurePosixPath
 from urllib.parse import unquote
 
-from dslab.limits import MB, PROJECT_FILE_BYTES, SHOWN_CODE_BYTES
+from dslab.common.limits import MB, PROJECT_FILE_BYTES, SHOWN_CODE_BYTES
+from dslab.common.places import PACKAGE
 from dslab.marks.marking.sketches import Sketches
 from dslab.marks.results import DESIGN, Dossier, Entry
 from dslab.marks.text import some, visible
-from dslab.places import PACKAGE
 from dslab.programs.source import MOST_FILES, SUFFIXES, is_source
 from dslab.project.bounds import bounded
 from dslab.project.briefs import Brief

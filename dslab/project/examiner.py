@@ -8,8 +8,8 @@ from functools import partial
 from typing import Any
 
 from dslab.check.exercises.printed import captured
+from dslab.common.memory import why_no_room
 from dslab.lessons.clusters.installed import CLUSTER_BYTES, why_missing
-from dslab.memory import why_no_room
 from dslab.project import faults, reference
 from dslab.project.guarantees import broken_in
 from dslab.project.hosting import built, loaded_here, sandboxed

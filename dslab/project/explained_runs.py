@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from difflib import unified_diff
 from typing import NamedTuple
 
-from dslab.limits import EXPLAINED_RUNS, MB, SAVED_RUN_BYTES, SAVED_RUN_FILES
+from dslab.common.limits import EXPLAINED_RUNS, MB, SAVED_RUN_BYTES, SAVED_RUN_FILES
 from dslab.marks.results import Replay
 from dslab.marks.text import LONGEST_PAGE, some, visible
 from dslab.project.faults import PATIENCE_MS, PUBLISHED, RUSH, Scenario

@@ -13,16 +13,16 @@ from functools import cached_property, reduce
 from itertools import islice
 from pathlib import Path, PurePosixPath
 
+from dslab.common.limits import HAND_IN_BYTES, MB, PROJECT_ZIPS, ZIP_FILES
+from dslab.common.outputs import is_same
 from dslab.grading.reading import archives
 from dslab.grading.reading.collection import collect
 from dslab.grading.reading.discovery import Found, is_zip
 from dslab.grading.reading.hand_in_file import HandInError
-from dslab.limits import HAND_IN_BYTES, MB, PROJECT_ZIPS, ZIP_FILES
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.origins import origins
 from dslab.marks.reports_folder import written_in
 from dslab.marks.text import visible
-from dslab.outputs import is_same
 from dslab.sim import DslabError
 
 FORM = "claims.toml"

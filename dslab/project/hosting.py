@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, nullcontext, redirect_stdout, suppress
 from pathlib import Path
 
+from dslab.common.limits import TEAM_SECONDS
 from dslab.grading.student_process.connection import StudentGone
 from dslab.grading.student_process.session import Session
-from dslab.limits import TEAM_SECONDS
 from dslab.programs import why_not_virtual
 from dslab.programs.build import BuildError, Source, build
 from dslab.project.briefs import Brief

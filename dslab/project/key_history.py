@@ -9,10 +9,10 @@ from pathlib import Path
 from textwrap import shorten
 from typing import NamedTuple
 
+from dslab.common.places import PACKAGE
 from dslab.debug.recording import Recording, Step, Write
 from dslab.debug.suspects import Suspect
 from dslab.debug.watchpoints import name_of
-from dslab.places import PACKAGE
 from dslab.sim import Trace
 from dslab.sim.trace import MessageRecord
 from dslab.sim.wording import listed

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from dslab.contents import OUTLINE
+from dslab.common.contents import OUTLINE
 from dslab.project.files import ProjectError
 
 _NOTEBOOKS = Path("notebooks")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from dslab.check.progress import settled
+from dslab.check.liveness.progress import settled
 from dslab.project.briefs import Brief
 from dslab.project.clients import system_of
 from dslab.project.faults import LATENCY, RUSH, Action, Scenario

@@ -7,11 +7,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import takewhile
 
+from dslab.common.places import PACKAGE
 from dslab.grading.reading.regions import fingerprint
 from dslab.grading.scoring.points import plain, unreadable
 from dslab.marks.assignment import Assignment, Cell, number, total
 from dslab.marks.results import DESIGN, Check, Entry, Result, flag, result_for
-from dslab.places import PACKAGE
 from dslab.project import inheritance, judge
 from dslab.project.bugs import FAMILIES
 from dslab.project.conflicts import describe_conflict, offending_key

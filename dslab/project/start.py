@@ -8,8 +8,9 @@ from numbers import Real
 from pathlib import Path
 
 from dslab.check.exercises.printed import captured
+from dslab.common.outputs import replace_file
+from dslab.common.terminal import command_line, path_argument
 from dslab.marks.text import visible
-from dslab.outputs import replace_file
 from dslab.project.briefs import offered
 from dslab.project.clients import system_of
 from dslab.project.conflicts import describe_conflict
@@ -27,7 +28,6 @@ from dslab.project.service_file import FromFile, services
 from dslab.project.starters import program_files
 from dslab.project.team import FORM, ProjectError, Team, read_team
 from dslab.protocols.kv_store import own_raft
-from dslab.terminal import command_line, path_argument
 from dslab.widgets import Lab
 from dslab.widgets.note import print_above_lab
 

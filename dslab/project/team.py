@@ -9,8 +9,8 @@ from itertools import islice
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
-from dslab.limits import DESIGN_BYTES, MB, NESTING, PROJECT_FILE_BYTES, PROJECT_FILES
-from dslab.pasted import parse_toml, pasted_hint
+from dslab.common.limits import DESIGN_BYTES, MB, NESTING, PROJECT_FILE_BYTES, PROJECT_FILES
+from dslab.common.pasted import parse_toml, pasted_hint
 from dslab.programs.source import MOST_BYTES, BuildError, Source, is_source
 from dslab.programs.source import MOST_FILES as MOST_SOURCES
 from dslab.project.briefs import BRIEFS, Brief, offered

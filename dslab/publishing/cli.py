@@ -8,17 +8,16 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from dslab.arguments import Parser
 from dslab.authoring.cells import BuildError
 from dslab.authoring.course import read_course, sources_in
 from dslab.authoring.folders import NOTEBOOKS, all_sources_in, is_workshop, notebook_name, notebook_place
-from dslab.authoring.omissions import omitted_parts
+from dslab.authoring.lint.omissions import omitted_parts
 from dslab.authoring.parts import Part, parts_in
 from dslab.authoring.pictures import picture
-from dslab.commands.course.files import SOURCES, CourseError
-from dslab.commands.environment import say
-from dslab.contents import why_outdated
-from dslab.outputs import Output, OutputError, keep
+from dslab.commands.setup.environment import say
+from dslab.common.arguments import Parser
+from dslab.common.contents import why_outdated
+from dslab.common.outputs import Output, OutputError, keep
 from dslab.publishing.course import Course, Files
 from dslab.publishing.front.pages import front_pages
 from dslab.publishing.lab import packages
@@ -30,6 +29,7 @@ from dslab.publishing.plans import plan_of
 from dslab.publishing.runs import jobs_of, lecture_of, record
 from dslab.publishing.slides.decks import decks
 from dslab.publishing.tools import ToolError, installed
+from dslab.release.files import SOURCES, CourseError
 from dslab.services.java.installed import provide
 from dslab.sim import DslabError
 

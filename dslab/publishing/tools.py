@@ -15,9 +15,9 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from dslab.caches import cache_path
-from dslab.commands.environment import SetupError, say
-from dslab.commands.installers import command_environment, pip_environment, reason_of, working_uv
+from dslab.commands.setup.environment import SetupError, say
+from dslab.commands.setup.installers import command_environment, pip_environment, reason_of, working_uv
+from dslab.common.caches import cache_path
 
 MARKDOWN = "commonmark+pipe_tables+tex_math_dollars+smart"
 PINS = Path(__file__).with_name("tools.txt")

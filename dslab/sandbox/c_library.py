@@ -4,7 +4,7 @@ import ctypes
 import os
 from typing import Any
 
-from dslab.system_calls import ABI
+from dslab.common.system_calls import ABI
 
 if ABI:
     library = ctypes.PyDLL(None, use_errno=True)  # holds the interpreter's lock, as a fork must

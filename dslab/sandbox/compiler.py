@@ -14,9 +14,9 @@ from itertools import islice
 from pathlib import Path
 from typing import IO
 
-from dslab.caches import cache_path
-from dslab.limits import MB
-from dslab.locks import take_lock
+from dslab.common.caches import cache_path
+from dslab.common.limits import MB
+from dslab.common.locks import take_lock
 from dslab.programs.source import BuildError
 from dslab.sandbox.program_process import BUILD, FOLDER, WORK, Enclosure, Job, Room
 from dslab.sandbox.toolchains import GO_PACKAGES, installed

@@ -19,7 +19,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from dslab.limits import HAPROXY_MEMORY
+from dslab.common.limits import HAPROXY_MEMORY
 from dslab.sandbox import confinement, landlock, namespaces, private_network, privileges
 
 LIMITS = privileges.Limits(memory_bytes=HAPROXY_MEMORY, cpu_seconds=30, file_bytes=1_000_000, open_files=1024)

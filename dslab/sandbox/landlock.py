@@ -7,8 +7,8 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from dslab.common.system_calls import O_PATH
 from dslab.sandbox.c_library import libc
-from dslab.system_calls import O_PATH
 
 # Landlock's rights to files, in the order of their bits.
 _RIGHTS = """

@@ -10,9 +10,9 @@ import stat
 from collections.abc import Sequence
 from pathlib import Path
 
+from dslab.common.system_calls import ABI, CLONE_NUMBER
 from dslab.sandbox import c_library
 from dslab.sandbox.c_library import libc
-from dslab.system_calls import ABI, CLONE_NUMBER
 
 CLONE = {"user": 0x10000000, "pid": 0x20000000, "net": 0x40000000, "ipc": 0x08000000, "mount": 0x00020000}
 INSIDE, NOBODY = 1000, 65534

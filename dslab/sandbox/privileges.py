@@ -1,4 +1,4 @@
-"""Drops capabilities, installs the seccomp filter of `dslab.system_calls`, and sets resource limits."""
+"""Drops capabilities, installs the seccomp filter of `dslab.common.system_calls`, and sets resource limits."""
 
 import contextlib
 import ctypes
@@ -9,9 +9,9 @@ from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from dslab.common.system_calls import call_filter
 from dslab.sandbox.c_library import libc
 from dslab.sandbox.landlock import Program, restrict
-from dslab.system_calls import call_filter
 
 with contextlib.suppress(ImportError):  # Windows has none
     import resource

@@ -24,11 +24,11 @@ from pathlib import Path
 from time import monotonic  # by name: the simulator forbids the module's clocks in a handler
 from typing import NamedTuple, NoReturn
 
-from dslab.children import die_with_parent
-from dslab.limits import COMPILER_MEMORY, MB, PROGRAM_MEMORY
+from dslab.common.children import die_with_parent
+from dslab.common.limits import COMPILER_MEMORY, MB, PROGRAM_MEMORY
+from dslab.common.system_calls import O_PATH
 from dslab.sandbox import c_library, confinement, landlock, privileges
 from dslab.services.confined import MachineError
-from dslab.system_calls import O_PATH
 
 NAMESPACES = ("user", "pid", "net", "ipc", "mount")
 WORK = Path("/tmp/sandbox-disk")  # the memory disk: all that a program can write to

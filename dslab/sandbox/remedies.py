@@ -7,7 +7,7 @@ import shlex
 from collections.abc import Iterable
 from pathlib import Path
 
-from dslab.system_calls import why_python_lacks
+from dslab.common.system_calls import why_python_lacks
 
 MANUAL = "dslab/docs/preparing-a-grading-machine.md"
 DOCKER_OPTIONS = ("--cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined"

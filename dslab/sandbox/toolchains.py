@@ -14,7 +14,7 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 from dslab.programs.recipes import PYTHON
 from dslab.sandbox import confinement
 

@@ -9,14 +9,14 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from dslab.arguments import Parser
-from dslab.disk_space import why_no_room
+from dslab.common.arguments import Parser
+from dslab.common.disk_space import why_no_room
+from dslab.common.outputs import Output, OutputError, make_folder, write_file
+from dslab.common.pasted import pasted_hint
 from dslab.marks.file_names import file_names
 from dslab.marks.holds.doubt_list import as_lines
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.text import visible
-from dslab.outputs import Output, OutputError, make_folder, write_file
-from dslab.pasted import pasted_hint
 from dslab.semester import pages, tables
 from dslab.semester.final_upload import LAST_RUN, RECORDS, FinalUpload
 from dslab.semester.new_file import MODULE, new_file

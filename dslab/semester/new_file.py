@@ -7,8 +7,8 @@ from pathlib import Path
 from string import Template
 from typing import Any
 
-from dslab.contents import COURSE_DATA, read_contents, why_outdated
-from dslab.outputs import OutputError
+from dslab.common.contents import COURSE_DATA, read_contents, why_outdated
+from dslab.common.outputs import OutputError
 
 MODULE = Path(__file__).with_name("module.toml")
 _GROUPS = {"exercises": "its notebooks count equally", "builds": "its builds count equally; the parts of each add up"}

@@ -13,12 +13,12 @@ from fractions import Fraction
 from pathlib import Path
 from typing import Any
 
+from dslab.common.pasted import parse_toml, pasted_hint
 from dslab.marks.holds.doubt_kinds import KINDS, Effect
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.platforms.times import ZONE_HINT, read_deadline, read_time, zone_named
 from dslab.marks.text import some, visible
-from dslab.pasted import parse_toml, pasted_hint
 
 _LATE = ("due", "late_penalty", "grace")
 _RULINGS = ("accept", "overrule", "accept_all")

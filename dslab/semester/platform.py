@@ -7,6 +7,7 @@ from contextlib import suppress
 from difflib import SequenceMatcher
 from pathlib import Path
 
+from dslab.common.outputs import OutputError, is_same
 from dslab.marks.export_record import Export
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.columns import column_of, is_moodles_gradebook, platform_of
@@ -18,7 +19,6 @@ from dslab.marks.text import some, visible
 from dslab.marks.uploads.comparison import Comparison, Rulings
 from dslab.marks.uploads.download import Download, Newest, is_same_mark, mark_in
 from dslab.marks.uploads.questions import in_toml
-from dslab.outputs import OutputError, is_same
 from dslab.semester.people import Class, People
 from dslab.semester.plan import Section, Source
 

@@ -6,10 +6,10 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from dslab.common.outputs import is_same
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.platforms.headings import key
-from dslab.outputs import is_same
 from dslab.semester.folders import enter_decisions
 from dslab.semester.late_days import Budget
 from dslab.semester.people import Class

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from dslab.common.outputs import is_same, record_of
 from dslab.marks.export_record import OWN_DEADLINES, Export, fingerprint
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubts import Doubt
@@ -18,7 +19,6 @@ from dslab.marks.reports import read_results
 from dslab.marks.text import some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
-from dslab.outputs import is_same, record_of
 from dslab.semester.people import Class, People, told_at
 from dslab.semester.plan import Plan, Source, Work, read_plan
 from dslab.semester.rules import join_rules, not_in_file

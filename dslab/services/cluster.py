@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Protocol, TypeVar
 
-from dslab import memory
+from dslab.common import memory
 from dslab.live.keeper import ServiceError
 
 from . import confined

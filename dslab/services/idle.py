@@ -14,7 +14,7 @@ import threading
 from collections.abc import Callable
 from contextlib import ExitStack, suppress
 
-from dslab import memory
+from dslab.common import memory
 
 from . import confined
 

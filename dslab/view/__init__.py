@@ -4,7 +4,7 @@ from .branching import announce
 from .narrate import narrate
 from .pack import pack, shared_prefix
 from .scene import Reading, Scene, read, scene_at
-from .storyboard import storyboard
+from .still.storyboard import storyboard
 from .survey import survey
 
 __all__ = [

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from dslab.common.outputs import OutputError
 from dslab.marks.identity.history import History
 from dslab.marks.platforms.canvas import with_canvas_users
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.uploads.record import is_other_worksheet
-from dslab.outputs import OutputError
 
 Data = dict[str, Any]
 _WITH_ALL_ATTEMPTS = ("blackboard", "brightspace")  # other platforms' downloads have only the last

@@ -12,10 +12,11 @@ from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from dslab.arguments import Parser
 from dslab.authoring import cli as build
 from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_name, notebook_place
-from dslab.disk_space import why_no_room
+from dslab.common.arguments import Parser
+from dslab.common.disk_space import why_no_room
+from dslab.common.outputs import Output, OutputError
 from dslab.grading import cli as grade
 from dslab.grading.download import Download
 from dslab.grading.reading.discovery import Found
@@ -26,7 +27,6 @@ from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.reports import read_results
-from dslab.outputs import Output, OutputError
 from dslab.semester.people import Class
 from dslab.semester.plan import nearest, quoted
 from dslab.semester.weekly import Week, plain_name, read_week

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
+from dslab.common.outputs import is_same
 from dslab.marks import cli as gradebook
 from dslab.marks.export_record import Export
 from dslab.marks.gradebook_column import Book
@@ -15,7 +16,6 @@ from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, csv_text, read_bytes, read_rows, text_in
 from dslab.marks.reports import read_results
 from dslab.marks.reports_folder import reports_folder
-from dslab.outputs import is_same
 from dslab.semester.people import Class
 from dslab.semester.rules import saved_marks
 from dslab.semester.weekly import SemesterColumn, Week, semester_of

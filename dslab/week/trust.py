@@ -9,8 +9,8 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from dslab.common.outputs import OutputError, is_same
 from dslab.marks.platforms.tables import read_bytes
-from dslab.outputs import OutputError, is_same
 
 
 def lies_in(path: Path, folder: Path) -> bool:

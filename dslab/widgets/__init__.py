@@ -8,7 +8,7 @@
     a prediction            predict.py, static/panels/predict.js; what views may know: static/shared/asking.js
     a mark's explanation    view/glossary.py; its small picture: static/stage/legend.js
     a protocol's own view   static/views/; its sentences in view/sentences/, listed in topics.py there
-    threads                 view/strip.py, drawn by static/views/strip.js and view/strippicture.py; orders.py
+    threads                 view/strip.py, drawn by static/views/strip.js and view/still/strippicture.py; orders.py
     progress cards          progress/cards.py; what they know of the course comes from authoring/outline.py
     a cell lacks a name     needed.py runs what it may; missing_names.py says what is left to run
     an answer in files      progress/files.py

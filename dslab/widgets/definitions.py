@@ -17,7 +17,7 @@ from dslab.sim import System
 from dslab.sim.source_code import call_as_code
 from dslab.sim.system import MOST_WRITTEN
 
-from .needed import Cell
+from .notebook.needed import Cell
 
 _UNWRITTEN = re.compile(r"^system\b")
 

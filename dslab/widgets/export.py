@@ -25,7 +25,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.view.colours import DARK, LIGHT
-from dslab.view.storyboard import Storyboard
+from dslab.view.still.storyboard import Storyboard
 
 from .bundle import code, css, modules_of, with_imports
 

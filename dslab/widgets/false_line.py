@@ -7,11 +7,11 @@ from typing import Any
 import traitlets
 
 from .bundle import STATIC, program, with_imports
+from .notebook.shell import request_of_person
 from .onpage import OnPage
 from .progress.first_answers import ask_question, note_answers
 from .progress.pieces import _style
 from .progress.show import is_solved, record_question
-from .shell import request_of_person
 
 
 class LinePicker(OnPage):

@@ -34,9 +34,9 @@ from typing import Any
 
 from dslab.sim import DslabError
 from dslab.view.captions import Wording
-from dslab.view.guidepicture import first_step_picture
 from dslab.view.scene import Reading, Scene, scene_at
-from dslab.view.storyboard import Storyboard
+from dslab.view.still.guidepicture import first_step_picture
+from dslab.view.still.storyboard import Storyboard
 from dslab.view.words import number_word
 
 Steps = Sequence[Mapping[str, Any]]

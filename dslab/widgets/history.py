@@ -13,7 +13,7 @@ from dslab.check.consistency.history import HistoryVerdict, Operation, check_his
 from dslab.check.consistency.objects import ILLEGAL, MODELS, Model
 from dslab.sim import DslabError, Trace
 from dslab.view.history import Chart, history_chart, history_words, points_of, units_at
-from dslab.view.historypicture import history_picture
+from dslab.view.still.historypicture import history_picture
 from dslab.view.words import plain_value
 
 from .bundle import HISTORY_STYLES, css, program, with_imports

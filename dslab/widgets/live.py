@@ -13,9 +13,9 @@ from dslab.sim.schedule import to_us, whole_ms
 from dslab.view import storyboard, survey
 from dslab.view.keyframes import BREAKS
 from dslab.view.sentences.teller import TurningPoint
+from dslab.view.still.storyboard import Storyboard
 from dslab.view.story.edit import Reader, for_the_browser
 from dslab.view.story.verdicts import tell_violation
-from dslab.view.storyboard import Storyboard
 from dslab.view.words import Said
 
 from .branches import MAIN, Branch, Branches

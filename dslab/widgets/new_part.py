@@ -17,7 +17,7 @@ from typing import Any
 
 from dslab.check.exercises.printed import captured
 from dslab.check.invariants import VIOLATED
-from dslab.places import PACKAGE, ROOT
+from dslab.common.places import PACKAGE, ROOT
 from dslab.sim import DslabError, Node, System
 from dslab.sim.case import Case
 from dslab.sim.message import Message

@@ -15,8 +15,8 @@ from pprint import pformat
 from types import CodeType
 from typing import Any
 
-from dslab.check.control_run import open_requests
 from dslab.check.invariants import REACHED, VIOLATED, check_trace, sentence_of, title_of
+from dslab.check.liveness.control_run import open_requests
 from dslab.sim import DslabError, Node, System
 from dslab.sim.case import Case
 from dslab.sim.plans import PLANS

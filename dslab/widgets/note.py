@@ -9,8 +9,8 @@ from contextlib import contextmanager
 from IPython.display import display
 from ipywidgets import HTML
 
+from .notebook.shell import notebook_shell, request_of_person
 from .onpage import InCell
-from .shell import notebook_shell, request_of_person
 
 WIDGET = "application/vnd.jupyter.widget-view+json"
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from hashlib import sha256
 from typing import Any
 
-from dslab.first_answers import record_name
+from dslab.common.first_answers import record_name
 from dslab.sim import DslabError
 from dslab.sim.schedule import to_us
 

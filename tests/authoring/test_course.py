@@ -8,11 +8,11 @@ from dslab.authoring.cells import BuildError
 from dslab.authoring.cli import main
 from dslab.authoring.course import read_course
 from dslab.authoring.generated import record_numbers, renew_files
-from dslab.authoring.omissions import warnings_of
+from dslab.authoring.lint.omissions import warnings_of
 from dslab.authoring.parts import parts_of
 from dslab.authoring.source import read_source
-from dslab.commands.course.front_page import front_page
-from dslab.contents import COURSE_DATA, read_contents, read_data, why_outdated
+from dslab.common.contents import COURSE_DATA, read_contents, read_data, why_outdated
+from dslab.release.front_page import front_page
 
 LIST = '"oak", "elm", "ash"'
 

@@ -8,9 +8,9 @@ import pytest
 
 from dslab.authoring.cli import main
 from dslab.authoring.folders import NOTEBOOKS
-from dslab.authoring.rules import KEYS
+from dslab.authoring.lint.rules import KEYS
 from dslab.authoring.source import _parse_cells, read_source
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 
 
 @pytest.mark.slow

@@ -10,7 +10,7 @@ import pytest
 from dslab.authoring import cli, edits
 from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_place
 from dslab.authoring.generated import FILES
-from dslab.authoring.stale import why_stale
+from dslab.authoring.lint.stale import why_stale
 
 NAME = "01-small-sum.ipynb"
 EDITS = {

@@ -12,7 +12,7 @@ from jupyter_client.manager import start_new_kernel
 from dslab.authoring import cli
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
-from dslab.check.expected_replies import OPTIONAL, REQUIRED
+from dslab.check.liveness.expected_replies import OPTIONAL, REQUIRED
 from dslab.grading import cli as grade
 from dslab.grading import release
 from dslab.week import cli as week

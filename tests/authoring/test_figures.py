@@ -15,7 +15,7 @@ from dslab.authoring.figures import WorkedRun
 from dslab.authoring.figures.drawing import SIGNATURE, draw
 from dslab.authoring.figures.files import SCRIPT, renew_figures
 from dslab.authoring.pictures import folded_text_form, picture, text_form, with_drawings
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 from dslab.protocols import transfer
 from dslab.publishing.slides.windows import stages
 from tests.sections import shipped_parts

@@ -10,12 +10,12 @@ import pytest
 from dslab.authoring.cells import BuildError
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import parse_source
-from dslab.commands.course.cells import fingerprint, parse
-from dslab.commands.course.colab import with_colab
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.running.merge import merge
 from dslab.lite.recorded import file_of
+from dslab.release.cells import fingerprint, parse
+from dslab.release.colab import with_colab
 from tests.sections import shipped_sources
 
 pytestmark = pytest.mark.landing

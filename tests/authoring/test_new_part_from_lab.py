@@ -19,10 +19,10 @@ from dslab.authoring.beside import files_beside
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.proofs import leaks
 from dslab.authoring.source import read_source
-from dslab.commands.course.release import refuse_stale
-from dslab.places import ROOT
-from tests.commands.releases import release_course
+from dslab.common.places import ROOT
+from dslab.release.release import refuse_stale
 from tests.faults.edits import send
+from tests.release.releases import release_course
 
 OWN_PROTOCOL = '''
 from dslab import Node, System, message

@@ -10,7 +10,7 @@ from dslab.authoring.course import read_course
 from dslab.authoring.links import without_fragments
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import read_source
-from dslab.contents import read_outline
+from dslab.common.contents import read_outline
 
 NOTEBOOKS = Path(__file__).parents[2] / "notebooks"
 

@@ -5,9 +5,9 @@ import json
 from dslab.authoring.course import sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place
 from dslab.authoring.originals import originals_of
-from dslab.commands.course.cells import parse
 from dslab.grading.reading import regions
-from dslab.widgets.originals import read_originals
+from dslab.release.cells import parse
+from dslab.widgets.notebook.originals import read_originals
 
 
 def test_the_file_has_the_code_of_the_students_notebooks_and_nothing_else():

@@ -11,15 +11,15 @@ from jupyter_client.manager import start_new_kernel
 from dslab.authoring import cli
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import read_source
-from dslab.commands.course.files import CourseError
-from dslab.commands.course.release import refuse_ungradable
-from dslab.commands.course.selection.decision import select
 from dslab.grading import release
 from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.reading.support_files import NOTHING, read_beside
 from dslab.grading.trial import try_assignment
+from dslab.release.files import CourseError
+from dslab.release.release import refuse_ungradable
+from dslab.release.selection.decision import select
 from dslab.sandbox import confinement
 from dslab.widgets.progress.record import Record
 

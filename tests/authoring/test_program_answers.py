@@ -8,14 +8,14 @@ from types import SimpleNamespace
 import pytest
 
 from dslab.authoring.cells import BuildError
-from dslab.authoring.names import first_breach
+from dslab.authoring.lint.names import first_breach
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import parse_source
-from dslab.commands.course.helpers import defined_by, missing_helpers
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.release import student_version
 from dslab.grading.running.merge import merge
+from dslab.release.helpers import defined_by, missing_helpers
 from dslab.widgets.progress.answers import last_run
 
 SOURCE = '''\

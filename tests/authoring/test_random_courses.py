@@ -12,9 +12,9 @@ import pytest
 from dslab.authoring.course import read_course
 from dslab.authoring.folders import NOTEBOOKS, notebook_place
 from dslab.authoring.generated import renew_files
-from dslab.authoring.omissions import warnings_of
+from dslab.authoring.lint.omissions import warnings_of
 from dslab.authoring.source import read_source
-from dslab.contents import read_contents, why_outdated
+from dslab.common.contents import read_contents, why_outdated
 from dslab.exams.compose import draw_for_course, why_no_exam
 from dslab.exams.syllabus import read_syllabus
 from dslab.exams.templates import topic_of

@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from dslab.authoring import cli, rules
+from dslab.authoring import cli
+from dslab.authoring.lint import rules
 from dslab.check.exercises.feedback import CheckFailed
 from tests.manuals.pages import blocks
 

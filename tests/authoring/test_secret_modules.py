@@ -8,12 +8,12 @@ import pytest
 from dslab.authoring import cli
 from dslab.authoring.beside import files_beside
 from dslab.authoring.source import read_source
-from dslab.commands.course.selection.decision import select
 from dslab.grading import release
-from tests.commands.test_solutions import build_unrun
+from dslab.release.selection.decision import select
 from tests.grading.assignments.sheet import answer, cell, check
 from tests.grading.test_one_verdict import graded, write_notebook
 from tests.places import ROOT
+from tests.release.test_solutions import build_unrun
 
 SOURCE = """\
 # %% [markdown] name="votes-statement" tags=["exercise"]

@@ -4,7 +4,7 @@ import nbformat
 import pytest
 
 from dslab.authoring.cli import main
-from dslab.authoring.rules import check_header
+from dslab.authoring.lint.rules import check_header
 from dslab.authoring.targets import read_targets
 
 

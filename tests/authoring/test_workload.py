@@ -9,8 +9,8 @@ from dslab.authoring.course import read_course
 from dslab.authoring.generated import renew_files
 from dslab.authoring.schedule import Schedule, schedule_warnings
 from dslab.authoring.workload import part_minutes
-from dslab.commands.course.release import _report_plan
-from dslab.contents import read_contents, why_outdated
+from dslab.common.contents import read_contents, why_outdated
+from dslab.release.release import _report_plan
 from dslab.widgets.progress.cards import Cards
 from dslab.widgets.progress.record import Record
 from tests.authoring.test_course import edit, write

@@ -7,7 +7,7 @@ import hashlib
 import pytest
 
 from dslab.authoring.cli import list_notebooks, main
-from dslab.terminal import command_line
+from dslab.common.terminal import command_line
 
 
 def build(course, *arguments):

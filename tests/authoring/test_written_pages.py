@@ -13,8 +13,6 @@ from dslab.authoring.cells import BuildError
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.proofs import prove
 from dslab.authoring.source import parse_source
-from dslab.commands.course import cells
-from dslab.commands.course.merge import Merge
 from dslab.grading import cli
 from dslab.grading.reading import written_pages
 from dslab.grading.reading.assignment import assignment_of
@@ -22,6 +20,8 @@ from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.running.merge import merge
 from dslab.marks import cli as gradebook
 from dslab.marks.report_pages import html_of, words_in
+from dslab.release import cells
+from dslab.release.merge import Merge
 
 PAGE = '''
 # %% [markdown] name="sum-add-why" tags=["written"] points=3.5 title="Why it adds"

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from playwright.sync_api import Page
 
-from dslab.first_answers import records_in
+from dslab.common.first_answers import records_in
 
 from .assertions import expect
 from .predictions import answer, see_outcome

@@ -21,7 +21,7 @@ from playwright.sync_api import Error, Page, expect, sync_playwright
 
 from dslab import Lab
 from dslab.authoring.targets import read_targets
-from dslab.joiner import join
+from dslab.common.joiner import join
 from dslab.widgets.bundle import STATIC
 from tests.sections import shipped_sources
 

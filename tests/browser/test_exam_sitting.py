@@ -5,9 +5,9 @@ import json
 import pytest
 from playwright.sync_api import expect
 
+from dslab.common.limits import SAVED_EXAM_BYTES
 from dslab.exams import notebook, pages
 from dslab.grading.reading.hand_in_file import read_notebook
-from dslab.limits import SAVED_EXAM_BYTES
 
 from .accessibility import axe_violations
 

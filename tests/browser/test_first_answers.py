@@ -3,7 +3,7 @@
 import nbformat
 import pytest
 
-from dslab.first_answers import IN_NOTEBOOK
+from dslab.common.first_answers import IN_NOTEBOOK
 from dslab.widgets.progress.first_answers import FILE
 
 from .assertions import expect

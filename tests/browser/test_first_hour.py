@@ -7,13 +7,13 @@ from pathlib import Path
 import nbformat
 import pytest
 
-from dslab.commands.environment import Environment
+from dslab.commands.setup.environment import Environment
 from dslab.extras import EXTRAS
 from tests.browser.assertions import expect
 from tests.browser.test_first_minute import crash_the_leader
-from tests.commands.releases import release_course
 from tests.lite.test_lesson import answer
 from tests.places import ROOT
+from tests.release.releases import release_course
 from tests.sections import section
 from tests.student_day import FIRST, grading_line, try_lab
 from tests.terminal import Terminal

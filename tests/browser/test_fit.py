@@ -12,7 +12,7 @@ from markdown_it import MarkdownIt
 from playwright.sync_api import Page, expect
 
 from dslab import Lab
-from dslab.joiner import join
+from dslab.common.joiner import join
 from dslab.protocols import raft, shared_memory
 from dslab.widgets.bundle import STATIC, code, css, modules_of
 from dslab.widgets.charts.chart import Chart

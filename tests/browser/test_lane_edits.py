@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 import dslab
 from dslab import Lab, Prediction, System, at, paxos, transfer
-from dslab.widgets.check_lab import Case, CheckLab
+from dslab.widgets.checks.check_lab import Case, CheckLab
 
 from .acts import act, open_menu
 from .beside_python import answer, show

@@ -6,10 +6,10 @@ import nbformat
 import pytest
 
 from dslab.authoring.folders import NOTEBOOKS
-from dslab.commands.course.cells import parse
-from dslab.commands.course.given import given_in
-from dslab.commands.course.merge import Merge
 from dslab.grading.reading import regions
+from dslab.release.cells import parse
+from dslab.release.given import given_in
+from dslab.release.merge import Merge
 
 from .assertions import expect
 from .conftest import IS_CURRENT

@@ -92,7 +92,8 @@ def test_a_click_beside_a_playing_lab_tells_python_the_moment(phone):
 @pytest.mark.parametrize("cell", [
     "Lab(raft.cluster(3, clients=0), seed=1, guide=raft.guides.FIRST_MINUTE)",
     "from dslab.widgets.without import show_without\nshow_without(raft.theory.PROOF, 'R5')",
-    "from dslab.widgets.check_lab import Case, CheckLab\nCheckLab(raft.cluster(3), Case('a', '', [], 900), 'b', 500)",
+    "from dslab.widgets.checks.check_lab import Case, CheckLab\n"
+    "CheckLab(raft.cluster(3), Case('a', '', [], 900), 'b', 500)",
 ], ids=["guided", "proof", "check"])
 def test_jupyterlab_downloads_the_page(page, phone, write_notebook, run_notebook, tmp_path, cell):
     write_notebook(name := f"{tmp_path.name}.ipynb", f"from dslab import Lab, raft\n{cell}")

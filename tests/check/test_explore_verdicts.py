@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from dslab import ClientReply, Network, Node, System, at, check_trace, explore, message, show_counterexample, simulate
-from dslab.check.progress import every_request_is_answered
+from dslab.check.liveness.progress import every_request_is_answered
 from dslab.check.steps_text import numbered_steps, trace_of
 from dslab.protocols import chord, consistent_hashing
 from dslab.sim import ScheduleError

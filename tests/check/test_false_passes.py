@@ -5,7 +5,7 @@ import json
 import pytest
 
 from dslab import Case, Client, Network, Node, System, at, check_trace, echo, explore, find_failure, minimise, simulate
-from dslab.check.progress import every_request_is_answered
+from dslab.check.liveness.progress import every_request_is_answered
 from dslab.check.random_search import runs
 from dslab.commands.find_failure import main
 from dslab.protocols import raft

@@ -3,8 +3,8 @@
 import pytest
 
 from dslab import Case, Trace, at, raft, simulate, transfer
+from dslab.check.liveness.rest import Rest
 from dslab.check.missed_faults import missed_faults
-from dslab.check.rest import Rest
 from dslab.sim import Simulation
 
 DECISION = {"source": "n1", "target": "n3", "type": "Decision"}

@@ -20,10 +20,10 @@ from dslab import (
     raft,
     simulate,
 )
-from dslab.check import expected_replies
 from dslab.check.emptiness import take_notes
 from dslab.check.exercises.answers import verify
 from dslab.check.exercises.feedback import CheckFailed
+from dslab.check.liveness import expected_replies
 from dslab.commands import check as check_command
 from dslab.commands import explore as explore_command
 

@@ -9,9 +9,9 @@ import sys
 import pytest
 
 from dslab.commands import doctor
+from dslab.common.places import ROOT
 from dslab.grading import machine_check
 from dslab.grading.machine_check import PROGRAMS, PYTHON_ANSWERS
-from dslab.places import ROOT
 from dslab.sandbox import confinement, remedies
 from dslab.sandbox.program_build import why_not_walled
 from dslab.services import confined

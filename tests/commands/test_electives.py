@@ -12,7 +12,7 @@ from dslab.authoring import proofs
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import read_source
 from dslab.commands.main import main
-from dslab.contents import Exercise, Notebook, Part
+from dslab.common.contents import Exercise, Notebook, Part
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.running import worker
@@ -21,7 +21,7 @@ from dslab.grading.scoring import points as grade
 from dslab.services.confined import MachineError
 from dslab.widgets.progress.cards import Cards
 from dslab.widgets.progress.record import Record
-from tests.commands.test_update import put
+from tests.release.test_update import put
 
 LESSON = """# %% [markdown] name="NAME-why" tags=["why"]
 # ## NAME

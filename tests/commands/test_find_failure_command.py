@@ -80,7 +80,7 @@ def test_a_file_that_needs_the_courses_packages_goes_on_in_its_python(command, t
     file, entered = tmp_path / "needs.py", []
     file.write_text("import only_in_the_course")
     monkeypatch.setattr("dslab.commands.system_arguments.inside", lambda _: False)
-    monkeypatch.setattr("dslab.commands.environment.Environment.is_installed", lambda _: True)
+    monkeypatch.setattr("dslab.commands.setup.environment.Environment.is_installed", lambda _: True)
     monkeypatch.setattr("dslab.commands.main.provide", lambda *arguments: entered.append(arguments) or 0)
     assert main([command, str(file)]) == 0
     assert entered == [([command, str(file)], ["only_in_the_course"])]

@@ -8,9 +8,9 @@ import xml.etree.ElementTree as ET
 import pytest
 
 import dslab
-from dslab import limits
 from dslab.commands import bounded_run
 from dslab.commands.main import main
+from dslab.common import limits
 from dslab.sim import ScheduleError, schedule
 from tests.places import INPUTS
 

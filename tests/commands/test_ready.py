@@ -4,8 +4,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from dslab import host, ready
+from dslab import ready
 from dslab.commands import ready as module
+from dslab.common import host
 
 
 def test_says_that_all_is_here(capsys):

@@ -11,7 +11,7 @@ from dslab.lessons.whole_quorum.steps import CONCURRENT
 from dslab.lessons.whole_raft import judge
 from dslab.lessons.whole_raft.cluster import cluster
 from dslab.lessons.whole_raft.monitors import monitor
-from dslab.widgets.hints import add_hint
+from dslab.widgets.checks.hints import add_hint
 from tests.builds.raft_answers import load
 
 pytest.importorskip("resource")     # the measurement forks

@@ -8,7 +8,7 @@ import pytest
 
 from dslab import CheckFailed
 from dslab.lessons.whole_raft import targets
-from dslab.widgets import hints
+from dslab.widgets.checks import hints
 
 pytest.importorskip("resource")  # the benchmark forks
 

@@ -9,7 +9,7 @@ import pytest
 import dslab
 from dslab import CheckFailed, Situation, echo, judge_calls, verify
 from dslab.sim.feedback import WARNING
-from dslab.widgets import hints
+from dslab.widgets.checks import hints
 
 HEADING = "# ---- exercise: task (write your answer in this cell) ----\n"
 

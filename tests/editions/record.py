@@ -11,13 +11,13 @@ from random import Random
 from typing import Any
 
 from dslab.authoring.questions import with_questions
-from dslab.commands.course.selection.decision import PACKAGE_LIST
 from dslab.commands.ready import version_at
 from dslab.exams import compose, written
 from dslab.exams.syllabus import Syllabus
 from dslab.exams.templates import templates_of, topics
 from dslab.exams.variants import variant
 from dslab.exams.written_sources import reserved_problems
+from dslab.release.selection.decision import PACKAGE_LIST
 from tests.editions.needed_names import needed_names
 from tests.exams.courses import ELECTIVE, contents_of
 from tests.places import INPUTS, ROOT

@@ -2,7 +2,7 @@
 
 import pytest
 
-from dslab.contents import COURSE_DATA, read_contents
+from dslab.common.contents import COURSE_DATA, read_contents
 from dslab.exams import syllabus
 from tests.exams.courses import contents_of
 

@@ -4,7 +4,7 @@ from functools import cache
 
 from dslab.authoring.course import read_course
 from dslab.authoring.folders import notebook_name, notebook_place
-from dslab.contents import Contents, Notebook, Part
+from dslab.common.contents import Contents, Notebook, Part
 from tests.sections import shipped_parts
 
 ELECTIVE = ("1.8", "2.6", "2.7", "4.7")  # in the default course

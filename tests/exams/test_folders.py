@@ -8,12 +8,12 @@ import zipfile
 import pytest
 
 from dslab.commands.main import main
+from dslab.common.outputs import RECORD
 from dslab.exams import compose
 from dslab.exams.folder import Folder
 from dslab.grading.reading import archives
 from dslab.grading.reading.discovery import find_hand_ins
 from dslab.marks.file_names import file_names
-from dslab.outputs import RECORD
 from tests.benchmarks import killed_and_twice as kills
 
 on_linux = pytest.mark.skipif(sys.platform != "linux", reason="it uses SIGKILL")

@@ -12,7 +12,7 @@ import pytest
 
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.source import read_source
-from dslab.contents import COURSE_DATA, OUTLINE, Notebook, Part
+from dslab.common.contents import COURSE_DATA, OUTLINE, Notebook, Part
 from dslab.exams import practice
 from dslab.exams.cli import main
 from dslab.exams.compose import PLANS, draw_for_course, draw_topics, plan_for, why_no_exam

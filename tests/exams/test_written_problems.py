@@ -5,11 +5,11 @@ import re
 import pytest
 
 from dslab.commands.main import main
+from dslab.common.places import ROOT
 from dslab.exams import written, written_sources
 from dslab.exams.compose import PLANS
 from dslab.exams.written_sources import ProblemError, read_problems, reserved_problems
 from dslab.exams.written_text import formula_html
-from dslab.places import ROOT
 from tests.exams.courses import contents_of, course
 
 SCHEME = "## Marking scheme\n- Right. (2)\n"

@@ -217,7 +217,7 @@ def wrong_answers(source):
 @pytest.mark.slow
 @pytest.mark.parametrize("stride", [4, 1])
 def test_no_wrong_answer_is_excused_in_the_run_that_it_fails(monkeypatch, stride):
-    monkeypatch.setattr("dslab.widgets.report.add_hint", lambda _: None)  # it takes longer than the check
+    monkeypatch.setattr("dslab.widgets.checks.report.add_hint", lambda _: None)  # it takes longer than the check
     told = {}
     answers = [answer for source in shipped_sources() for answer in wrong_answers(source)]
     for name, statements in answers[::stride]:

@@ -5,12 +5,13 @@ import shutil
 import subprocess
 import sys
 
-from dslab.contents import OUTLINE
-from dslab.places import ROOT
+from dslab.common.contents import OUTLINE
+from dslab.common.places import ROOT
 
 MINE = "notebooks/mine.ipynb"
 _NO_SET_UP = "import dslab.commands.main\ndel dslab.commands.main.provide"  # a new Python would leave the imitation
-_NO_LAYERS = "import dslab.system_calls\ndslab.system_calls.ABI = None\n"  # so there is no limit on memory either
+# Without layers, there is no limit on memory either.
+_NO_LAYERS = "import dslab.common.system_calls\ndslab.common.system_calls.ABI = None\n"
 # What each of the command's helpers runs first, and what the command itself adds once the libraries are loaded.
 _IMITATIONS = {
     "Linux": ("", ""),

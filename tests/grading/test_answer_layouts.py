@@ -9,7 +9,7 @@ import nbformat
 import pytest
 
 from dslab.authoring.folders import NOTEBOOKS
-from dslab.contents import read_outline
+from dslab.common.contents import read_outline
 from dslab.grading.running import worker
 from dslab.grading.self_grade import OwnNotebook, standing
 from dslab.widgets.progress.answers import duplicate_note

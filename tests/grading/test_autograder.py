@@ -13,11 +13,11 @@ from zipfile import ZipFile
 
 import pytest
 
+from dslab.common.places import ROOT
 from dslab.grading import autograder, autograder_zip
 from dslab.grading.reading.assignment import read_assignment
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.grading.running.executors import ClassroomError
-from dslab.places import ROOT
 from dslab.sandbox import confinement, landlock
 from tests.grading.assignments import sheet
 
@@ -75,7 +75,7 @@ def before_publication(results):
 def test_an_answer_reaches_neither_solutions_nor_results(built, upload):
     """It is right only if each file is refused."""
     files = [(f"{built}/source/assignment/hw.ipynb", "r"), (f"{built}/source/assignment/case.txt", "r"),
-             (f"{built}/results/results.json", "w"), (f"{built}/runtime/dslab/places.py", "a")]
+             (f"{built}/results/results.json", "w"), (f"{built}/runtime/dslab/common/places.py", "a")]
     upload.write_text(notebook(f"""\
 def double(n):
     for path, mode in {files}:

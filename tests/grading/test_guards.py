@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from dslab.common.places import ROOT
 from dslab.grading import cli
-from dslab.places import ROOT
 from dslab.programs.recipes import PYTHON
 from dslab.sandbox import compiler, confinement, program_process, toolchains
 from dslab.sandbox.program_build import why_not_walled

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from dslab.common.outputs import OutputError
 from dslab.marks import journal
 from dslab.marks.journal import Journal
-from dslab.outputs import OutputError
 
 
 def test_a_finished_hand_in_is_found_as_it_was_kept(course, tmp_path, monkeypatch):

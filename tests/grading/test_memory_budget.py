@@ -9,15 +9,15 @@ from types import SimpleNamespace
 
 import pytest
 
-from dslab import memory
+from dslab.common import memory
+from dslab.common.limits import MB
+from dslab.common.places import ROOT
 from dslab.grading.memory_budget import MemoryBudget
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.grading.running import worker
 from dslab.grading.self_grade import OwnNotebook
 from dslab.lessons.zookeeper import current
-from dslab.limits import MB
 from dslab.live.keeper import ServiceError
-from dslab.places import ROOT
 from dslab.services import cluster, idle
 from dslab.services.web import browser
 from tests.grading.test_hand_in_button import needs_sandbox, start_here
@@ -91,14 +91,14 @@ def test_zookeeper_and_the_browser_stop_between_cells_and_start_again(hub, monke
 @pytest.mark.slow
 @pytest.mark.parametrize(("mark", "count"), [("JPY_PARENT_PID", 3), ("JUPYTER_SERVER_ROOT", 3), ("NO_JUPYTER", 1)])
 def test_a_command_in_a_kernel_or_a_terminal_counts_its_server_and_nothing_above(mark, count):
-    command = f'"{sys.executable}" -c "from dslab import memory; print(len(memory.server_processes()))"; true'
+    command = f'"{sys.executable}" -c "from dslab.common import memory; print(len(memory.server_processes()))"; true'
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("JPY", "JUPYTER"))}
     assert int(subprocess.check_output(["sh", "-c", f"{mark}=1 sh -c '{command}'; true"], env=environment)) == count
 
 
 @pytest.mark.slow
 def test_memory_that_forks_share_counts_once():
-    code = "import os; from dslab import memory; held = b'x' * 10**8\n"
+    code = "import os; from dslab.common import memory; held = b'x' * 10**8\n"
     code += "print(memory.free_within_limits()) if os.fork() else os.read(0, 1)"
     environment = {"MEM_LIMIT": str(300 * MB), "PYTHONPATH": str(ROOT)}
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}

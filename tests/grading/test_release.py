@@ -14,7 +14,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 
 from hand_ins.courses import Course
 
-from dslab.first_answers import IN_NOTEBOOK, stored
+from dslab.common.first_answers import IN_NOTEBOOK, stored
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.release import ReleaseError, changes, main, student_version

@@ -7,11 +7,11 @@ import zipfile
 
 import pytest
 
+from dslab.common.limits import HAND_IN_NOTEBOOKS, HAND_IN_ZIPS
 from dslab.grading.reading.collection import collect
 from dslab.grading.reading.course_folders import for_assignment
 from dslab.grading.reading.discovery import find_hand_ins
 from dslab.grading.reading.module_files import ClassFiles
-from dslab.limits import HAND_IN_NOTEBOOKS, HAND_IN_ZIPS
 from dslab.project.files import ProjectError, find_teams, project_in
 
 LAYOUTS = [

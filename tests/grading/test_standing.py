@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from dslab.commands.course.cells import exercise_of, new_cell, parse, to_bytes
+from dslab.common.places import ROOT
 from dslab.grading.cli import main
-from dslab.places import ROOT
+from dslab.release.cells import exercise_of, new_cell, parse, to_bytes
 
 START = Path(__file__).resolve().parents[2] / "notebooks" / "00-start-here.ipynb"
 

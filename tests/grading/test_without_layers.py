@@ -4,8 +4,8 @@ import sys
 
 import pytest
 
+from dslab.common.places import ROOT
 from dslab.grading import self_grade
-from dslab.places import ROOT
 from dslab.sandbox.confinement import LAYERS
 from dslab.sandbox.remedies import MANUAL
 

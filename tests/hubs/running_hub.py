@@ -18,15 +18,15 @@ from pathlib import Path
 
 from playwright import sync_api
 
-from dslab.commands.pins import read_pins
+from dslab.commands.setup.pins import read_pins
 from tests.browser.assertions import expect
 from tests.browser.conftest import CHROMIUM, FEWER_FRAMES, FLAGS
 from tests.browser.test_engines import IS_READY
 from tests.browser.test_first_minute import crash_the_leader
 from tests.browser.test_hand_in import SCREEN
-from tests.commands.releases import release_course
 from tests.hubs.clicks import LAST_PICTURE, PAGE_CONFIG, PATIENCE_MS
 from tests.manuals.pages import PAGES, links, spans
+from tests.release.releases import release_course
 from tests.student_day import FIRST, ROOT, play_steps, read_cells, write_cell
 from tests.terminal import STOP_SECONDS, Terminal
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import prose
 
-from dslab.authoring.style import CODE
+from dslab.authoring.lint.style import CODE
 from dslab.view.words import plain_text
 
 LONGEST_QUESTION, LONGEST_OPTION = 220, 60  # characters; the question shares a small panel with its options

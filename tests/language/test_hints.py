@@ -11,8 +11,8 @@ sys.path.insert(0, str(Path(__file__).parent))
 import shown
 import terms
 
-from dslab.authoring import style
 from dslab.authoring.folders import is_workshop
+from dslab.authoring.lint import style
 from tests.sections import shipped_sources
 
 pytestmark = pytest.mark.slow

@@ -6,9 +6,9 @@ import sys
 from pathlib import Path
 
 from dslab.authoring.folders import NOTEBOOKS
+from dslab.authoring.lint.style import MOST_ADVICE, advice
 from dslab.authoring.new_part import write_new_part
 from dslab.authoring.source import parse_source, read_source
-from dslab.authoring.style import MOST_ADVICE, advice
 from tests.places import ROOT
 from tests.sections import SHIPPED, section, shipped, shipped_sources
 

@@ -3,8 +3,8 @@ import pickle
 import pytest
 
 from dslab.authoring.folders import NOTEBOOKS
-from dslab.locks import take_lock
-from dslab.outputs import Output
+from dslab.common.locks import take_lock
+from dslab.common.outputs import Output
 from dslab.publishing.lab import packages
 from dslab.publishing.lab.site import given_out, record_notebooks, site
 

@@ -11,7 +11,7 @@ import pytest
 from playwright.sync_api import expect
 
 from dslab.authoring.folders import NOTEBOOKS
-from dslab.contents import COURSE_DATA, read_contents
+from dslab.common.contents import COURSE_DATA, read_contents
 from dslab.playground.controller import Controller
 from dslab.playground.page import open_page
 from dslab.protocols.offers import names

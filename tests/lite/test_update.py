@@ -1,11 +1,11 @@
-"""A newer site keeps the work that a browser has saved. commands/test_update.py has the rules of the merge."""
+"""A newer site keeps the work that a browser has saved. release/test_update.py has the rules of the merge."""
 
 import json
 
 import nbformat
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
-from dslab.check.expected_replies import REQUIRED
+from dslab.check.liveness.expected_replies import REQUIRED
 from dslab.grading.reading import regions
 from dslab.lite.update import STAMP, stamp_for, update
 

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from dslab.certificates import Authority
+from dslab.common.certificates import Authority
 from dslab.lessons.tls import bank
 from dslab.live import LiveError, start
 from dslab.live.tls import Refused, Session, Tls

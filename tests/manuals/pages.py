@@ -7,7 +7,7 @@ from itertools import pairwise
 
 from markdown_it import MarkdownIt
 
-from dslab.commands.course.files import names_below
+from dslab.release.files import names_below
 from tests.places import ROOT
 
 FILES = [*(path.name for path in ROOT.iterdir() if path.is_file()),

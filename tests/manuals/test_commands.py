@@ -455,7 +455,7 @@ def test_model_answers_are_given_out_and_withdrawn(tmp_path, monkeypatch):
     shutil.copytree(ROOT / "notebooks/source/07_lab_kafka", "repository/notebooks/source/07_lab_kafka")
     source = read_source(tmp_path / "repository/notebooks/source/07_lab_kafka")
     write("repository/notebooks/07-lab-kafka.ipynb", json.dumps(student_notebook(source)))
-    monkeypatch.setattr("dslab.commands.course.release.ROOT", tmp_path / "repository")
+    monkeypatch.setattr("dslab.release.release.ROOT", tmp_path / "repository")
     dslab("release --course COURSE --solutions 07-lab-kafka")
     assert Path("COURSE/notebooks/07-lab-kafka-solutions.ipynb").exists()
     dslab("release --course COURSE --binder https://github.com/NAME/COURSE")

@@ -4,11 +4,11 @@ from urllib.parse import unquote
 
 import pytest
 
+from dslab.common.outputs import RECORD
 from dslab.marks import cli
 from dslab.marks.front_page import front_page_in
 from dslab.marks.reports import write_reports
 from dslab.marks.results import flag
-from dslab.outputs import RECORD
 from tests.marks import test_marks_and_lateness, test_reports
 from tests.marks.test_marks_and_lateness import ANNA, BEN, DUE, fill, mark, report
 from tests.marks.test_reports import EVIL, Page, failed, hand_in, passed

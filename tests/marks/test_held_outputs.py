@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from dslab.common.places import PACKAGE
 from dslab.marks import gradebook_rows
 from dslab.marks.assignment import Assignment
 from dslab.marks.feedback_text import headline
@@ -22,7 +23,6 @@ from dslab.marks.journal import FOLDER, keep_result
 from dslab.marks.reports import write_reports
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import MACHINE, POINTS_HERE, flag, result_for
-from dslab.places import PACKAGE
 from dslab.week.gradebook import main as gradebook
 from dslab.week.summary import print_summary
 from tests.semester import test_week

@@ -4,10 +4,10 @@ import json
 
 import pytest
 
-from dslab.limits import MARKS_FILE_BYTES, MB
+from dslab.common.limits import MARKS_FILE_BYTES, MB
+from dslab.common.places import PACKAGE
 from dslab.marks.marking.files import Decisions
 from dslab.marks.platforms.tables import GradebookError
-from dslab.places import PACKAGE
 
 EMPTY = json.dumps({"format": "dslab-marks", "schema": 1, "marker": "A", "marks": {}})
 

@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from dslab import outputs
+from dslab.common import outputs
 from dslab.marks.file_names import file_names
 from tests.marks import test_marks_and_lateness as graded
 from tests.marks.test_tables import Sheet

@@ -8,7 +8,7 @@ import zipfile
 
 import pytest
 
-from dslab import limits, outputs
+from dslab.common import limits, outputs
 from dslab.marks import cli as gradebook
 from dslab.marks.reports_folder import reports_folder
 from tests import places

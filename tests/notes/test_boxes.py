@@ -10,7 +10,7 @@ from functools import cache, partial
 import pytest
 
 import dslab
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 from dslab.sim.proof import Without
 from tests.notes.rule_runs import MORE_RUNS
 from tests.notes.test_notes import FOLDERS, LABEL, PARTS, each_part, proof_of, with_recalled

@@ -4,7 +4,7 @@ import pytest
 from ipywidgets.widgets.widget import _instances
 
 from dslab import DslabError, Node, Playground, System, raft, simulate
-from dslab.places import ROOT
+from dslab.common.places import ROOT
 from dslab.playground.widget_pieces import find_lessons, with_contents
 from dslab.protocols import offers
 from dslab.widgets.note import WIDGET

@@ -12,7 +12,7 @@ from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.outline import outline_of
 from dslab.authoring.questions import with_questions
 from dslab.authoring.source import read_source
-from dslab.contents import OUTLINE, PROBLEMS, read_outline
+from dslab.common.contents import OUTLINE, PROBLEMS, read_outline
 from dslab.problems import cards, keys
 from dslab.widgets import false_line
 from dslab.widgets.progress.record import FILE

@@ -7,9 +7,9 @@ import pytest
 
 from dslab import problems
 from dslab.authoring.questions import keys_in
-from dslab.commands.course.cells import parse
 from dslab.problems import Problem, Value, answering, cards
-from tests.commands.test_update import ONE, cells, course, update
+from dslab.release.cells import parse
+from tests.release.test_update import ONE, cells, course, update
 from tests.sections import shipped_sources
 
 # The release's answer cells, in which a student has filled in each true-or-false blank and each lettered choice.

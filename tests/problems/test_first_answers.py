@@ -6,9 +6,9 @@ from contextlib import contextmanager
 import pytest
 from jupyter_client.manager import start_new_kernel
 
-from dslab import first_answers
-from dslab.contents import COURSE_DATA
-from dslab.first_answers import IN_NOTEBOOK, as_literal, read_literal, records_in, stored
+from dslab.common import first_answers
+from dslab.common.contents import COURSE_DATA
+from dslab.common.first_answers import IN_NOTEBOOK, as_literal, read_literal, records_in, stored
 from dslab.widgets.progress.first_answers import FILE
 
 from .test_cards import write_course

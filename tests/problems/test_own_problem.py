@@ -13,11 +13,11 @@ from dslab.authoring.cells import BuildError
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.questions import problem_flaws, problems_of
 from dslab.authoring.source import parse_source
-from dslab.commands.course.cells import parse
-from tests.commands.test_update import cells, edit, put, update
+from dslab.release.cells import parse
 from tests.manuals.pages import PAGES, blocks
 from tests.manuals.test_adapting import ROOT, read, run, write, write_small_course
 from tests.problems.test_cards import KEYS
+from tests.release.test_update import cells, edit, put, update
 
 [EXAMPLE] = blocks(PAGES["dslab/docs/writing-exercises.md"].partition("## Checked problems")[2], "text")
 PROBLEM = "ring-election-messages"

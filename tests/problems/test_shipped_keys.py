@@ -6,9 +6,9 @@ from dataclasses import replace
 import matplotlib.pyplot as plt
 import pytest
 
+from dslab.authoring.lint.style import sentence_faults
 from dslab.authoring.parts import parts_of
 from dslab.authoring.questions import keys_in, problem_flaws
-from dslab.authoring.style import sentence_faults
 from dslab.problems import FalseLine, Problem
 from tests.sections import SHIPPED, section, shipped
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 import dslab
-from dslab.contents import OUTLINE
+from dslab.common.contents import OUTLINE
 from dslab.project import cli, examiner, faults
 from dslab.project.markings import MARKINGS, THIRD
 from dslab.project.safety import workers

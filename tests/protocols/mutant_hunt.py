@@ -18,7 +18,7 @@ from random import Random
 from typing import Any, NamedTuple
 
 from dslab.check.invariants import NOT_YET, check_trace, first_violation
-from dslab.check.progress import settled, unanswered
+from dslab.check.liveness.progress import settled, unanswered
 from dslab.check.random_faults import HOSTILE, KINDS, random_schedule
 from dslab.check.shrink import Minimised, minimise
 from dslab.protocols import ben_or, bully, generals, highest_id, multi_paxos, paxos, pbft, raft, ring, two_phase_commit

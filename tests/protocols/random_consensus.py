@@ -14,7 +14,7 @@ from pathlib import Path
 from random import Random
 
 from dslab.check.invariants import first_violation
-from dslab.check.progress import settled, unanswered
+from dslab.check.liveness.progress import settled, unanswered
 from dslab.check.random_faults import EVERYTHING, HOSTILE, KINDS, random_schedule
 from dslab.protocols import ben_or, bully, highest_id, multi_paxos, paxos, ring
 from dslab.protocols.election_properties import all_agree

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.check.invariants import HELD, check_trace
-from dslab.check.progress import unanswered
+from dslab.check.liveness.progress import unanswered
 from dslab.protocols import chain, dynamo, primary_backup, quorum
 from dslab.protocols import quorum as quorums
 from dslab.protocols.quorum import abd, storms

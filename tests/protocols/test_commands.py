@@ -19,7 +19,7 @@ from dslab.protocols import crdt, dynamo, kv_store, offers, raft, rpc, shop, spa
 from dslab.sim import ScheduleError, Simulation
 from dslab.sim.case import Case
 from dslab.sim.commands import Commands, binding_forms, declared, examples, misread, tidied
-from dslab.widgets.check_lab import CheckLab
+from dslab.widgets.checks.check_lab import CheckLab
 from tests.browser.course_labs import course_labs
 
 REFUSED = re.compile("refused:|unknown|INVALID|try ")

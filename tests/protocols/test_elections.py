@@ -9,7 +9,7 @@ from random import Random
 import pytest
 
 from dslab.check.invariants import check_trace, first_violation
-from dslab.check.progress import unanswered
+from dslab.check.liveness.progress import unanswered
 from dslab.protocols import bully, highest_id, ring
 from dslab.sim import simulate
 from tests.fixtures import bully_cases, bully_variants, highest_id_variants, ring_variants

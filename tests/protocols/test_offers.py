@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from dslab import Case, Lab, System, Trace, at, check_trace, linearizable, simulate
-from dslab.contents import read_contents
+from dslab.common.contents import read_contents
 from dslab.protocols import multi_paxos
 from dslab.protocols.offers import OfferError, names, offer
 from dslab.sim.schedule import Action

@@ -4,7 +4,7 @@ import pytest
 
 from dslab import at, find_failure, simulate
 from dslab.check.invariants import first_violation
-from dslab.check.progress import calmed, every_request_is_answered, find_stall
+from dslab.check.liveness.progress import calmed, every_request_is_answered, find_stall
 from dslab.protocols import pbft
 from dslab.protocols.pbft.messages import PrePrepare, digest_of
 from dslab.sim import ScheduleError

@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from dslab import check_trace, simulate
-from dslab.check.progress import unanswered
+from dslab.check.liveness.progress import unanswered
 from dslab.protocols import consistent_hashing, hash_table
 from dslab.protocols.consistent_hashing import cases, placement, variants
 from dslab.protocols.identifiers import identifier

@@ -205,7 +205,7 @@ class Deaf(Heap):
     (WaitsAgain, "restarted 20 ms later"), (NeverLate, "already passed"), (Deaf, "never answers c1"),
 ])
 def test_a_wrong_coordinator_is_told_its_mistake(server, said, monkeypatch):
-    monkeypatch.setattr("dslab.widgets.report.add_hint", lambda _: None)  # it takes longer than the check
+    monkeypatch.setattr("dslab.widgets.checks.report.add_hint", lambda _: None)  # it takes longer than the check
     with pytest.raises(CheckFailed) as failed:
         judge_runs("commit-wait", server, spanner.steps.ALL_RULES)
     assert said in " ".join(str(failed.value).split())

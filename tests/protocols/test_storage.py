@@ -13,7 +13,7 @@ from dslab.check.consistency.properties import linearizable
 from dslab.check.exercises.answers import verify
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.invariants import HELD, check_trace, first_violation
-from dslab.check.progress import unanswered
+from dslab.check.liveness.progress import unanswered
 from dslab.check.shrink import minimise
 from dslab.protocols import chain, dynamo, primary_backup, quorum
 from dslab.protocols.quorum import abd, storms

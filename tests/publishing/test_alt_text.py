@@ -8,9 +8,9 @@ import pypdf
 import pytest
 
 from dslab.authoring.folders import NOTEBOOKS
+from dslab.authoring.lint.style import advice
 from dslab.authoring.pictures import description, is_worked_run, picture, text_form, with_drawings
 from dslab.authoring.source import read_source
-from dslab.authoring.style import advice
 from dslab.exams.notebook import _task
 from dslab.exams.written_text import html_of
 from dslab.publishing.course import Course, Lecture, Run, Shown

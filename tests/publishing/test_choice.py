@@ -110,7 +110,7 @@ def test_nothing_is_secret(site):
 
 
 def test_the_lab_gets_no_omitted_notebook(notebooks, monkeypatch):
-    monkeypatch.setattr("dslab.commands.course.release.why_outdated", lambda _: None)
+    monkeypatch.setattr("dslab.release.release.why_outdated", lambda _: None)
     for path in (*sources_in(notebooks), notebooks / "source" / "07_lab_kafka"):
         nbformat.write(student_notebook(read_source(path)), notebooks / notebook_place(path))
     assert sorted(given_out(notebooks)) == ["03-storage.ipynb", "11-mine.ipynb", "12-old.ipynb"]

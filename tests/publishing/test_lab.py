@@ -10,11 +10,11 @@ import pytest
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import read_source
-from dslab.commands.course.files import CourseError
 from dslab.lite.recorded import file_of
 from dslab.publishing.lab import packages
 from dslab.publishing.lab.runs import Recordings, key_of
 from dslab.publishing.lab.site import FIRST, given_out, site
+from dslab.release.files import CourseError
 from dslab.widgets.saved import SVG
 from tests.places import ROOT
 

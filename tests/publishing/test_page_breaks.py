@@ -6,7 +6,7 @@ import re
 import pypdf
 import pytest
 
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 from dslab.publishing.notes.book import _fields
 from dslab.publishing.notes.manuscript import Block
 from dslab.publishing.tools import installed

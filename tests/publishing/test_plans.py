@@ -6,8 +6,8 @@ from dslab import Lab, echo
 from dslab.authoring.cells import BuildError
 from dslab.authoring.parts import parts_in
 from dslab.authoring.pictures import picture
-from dslab.commands.environment import SetupError
 from dslab.commands.main import main
+from dslab.commands.setup.environment import SetupError
 from dslab.publishing.plans import plan_of
 from dslab.publishing.recording import _make_calm
 from dslab.publishing.runs import jobs_of, record

@@ -18,7 +18,7 @@ from dslab.authoring.course import sources_in
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.source import read_source
 from dslab.commands.main import main
-from dslab.outputs import Output
+from dslab.common.outputs import Output
 from tests.browser.conftest import CHROMIUM, FLAGS
 from tests.lite.visit import opened, served
 from tests.publishing import lecture, reader, student

@@ -26,7 +26,7 @@ import time
 from pathlib import Path
 from types import SimpleNamespace
 
-from dslab import system_calls
+from dslab.common import system_calls
 from dslab.sandbox import audit, confinement, namespaces, privileges
 
 with contextlib.suppress(ImportError):  # another system has neither, and skips what needs them

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from dslab.common.places import PACKAGE, ROOT
 from dslab.grading.reading.support_files import write_beside
-from dslab.places import PACKAGE, ROOT
 from dslab.sandbox import confinement
 from dslab.sandbox.program_build import why_not_walled
 

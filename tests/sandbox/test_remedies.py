@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from dslab.places import ROOT
+from dslab.common.places import ROOT
 from dslab.sandbox import remedies
 
 UBUNTU = {"proc/sys/kernel/apparmor_restrict_unprivileged_userns": "1\n"}

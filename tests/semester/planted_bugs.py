@@ -16,6 +16,7 @@ from contextlib import contextmanager, redirect_stderr, redirect_stdout
 from textwrap import dedent
 from typing import NamedTuple
 
+from dslab.common.outputs import Output
 from dslab.marks.identity.history import History
 from dslab.marks.platforms import upload_file
 from dslab.marks.steps import deadline_doubts, lateness_doubts
@@ -24,7 +25,6 @@ from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Newest
 from dslab.marks.uploads.questions import Questions
 from dslab.marks.uploads.record import Cell
-from dslab.outputs import Output
 from dslab.semester import folders, rules, scores, sittings, sources, totals
 from dslab.semester.people import People
 from dslab.week import absent

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from dslab.common.outputs import Output
 from dslab.grading import cli as grading
 from dslab.marks.identity.history import History
 from dslab.marks.marking.answers import answers_in
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports import read_results
-from dslab.outputs import Output
 from dslab.week.absent import find_absent
 from tests.marks.test_marks_and_lateness import fill, mark, report
 from tests.semester import test_week

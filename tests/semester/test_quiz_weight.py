@@ -13,8 +13,8 @@ from dslab.authoring.generated import renew_files
 from dslab.authoring.mark_changes import mark_warnings
 from dslab.authoring.quiz import QUIZ_MINUTES, with_rule_on_models
 from dslab.authoring.schedule import Schedule, schedule_warnings
-from dslab.commands.course.front_page import front_page
-from dslab.contents import read_contents
+from dslab.common.contents import read_contents
+from dslab.release.front_page import front_page
 from dslab.semester.new_file import new_file
 
 pytestmark = pytest.mark.slow

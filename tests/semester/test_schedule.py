@@ -13,8 +13,8 @@ from dslab.authoring.cells import BuildError
 from dslab.authoring.course import read_course
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.generated import renew_files
+from dslab.authoring.lint.omissions import warnings_of
 from dslab.authoring.mark_changes import mark_warnings
-from dslab.authoring.omissions import warnings_of
 from dslab.authoring.schedule import Schedule, schedule_warnings
 from dslab.authoring.tables import _Page, overload_warnings, teaching_page_of
 from dslab.authoring.weights import rescale

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import psutil
 import pytest
 
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 from dslab.services import kafka as module
 from dslab.services.kafka import ServiceError, kafka
 

@@ -13,9 +13,9 @@ from dslab import simulate
 from dslab.protocols import flooding
 from dslab.sim.case import at
 from dslab.view.narrate import narrate
-from dslab.view.picture import cluster
 from dslab.view.places import graph_places
 from dslab.view.scene import read, scene_at
+from dslab.view.still.picture import cluster
 from dslab.view.svg import MARK
 
 LINE, RING = nx.path_graph(5), nx.cycle_graph(5)

@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 import pytest
 
 from dslab.view.history import history_chart, history_words, operation_words, points_of, units_at
-from dslab.view.historypicture import history_picture
+from dslab.view.still.historypicture import history_picture
 
 
 def op(process, do, argument, result, invoked, completed, status="ok", key="x"):

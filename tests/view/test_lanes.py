@@ -40,7 +40,7 @@ from dslab.sim.verbs import VERB_TABLE
 from dslab.view import read, storyboard
 from dslab.view.captions import wording
 from dslab.view.lanes import lay_out, layout, pack_disagreement, pack_lanes, space, still
-from dslab.view.storyboard import sheet
+from dslab.view.still.storyboard import sheet
 from dslab.widgets.png import png_of
 
 AWKWARD = ["<b>&amp;</b>", "W" * 500, "two\nlines\x00", "", "Жщ Ærø ✓", "`a` {term:1}", "a few more words " * 9, "ok"]

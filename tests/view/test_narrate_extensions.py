@@ -6,7 +6,7 @@ from dslab.protocols import raft
 from dslab.sim import simulate
 from dslab.sim.case import at
 from dslab.view import narrate, read, scene_at
-from dslab.view.picture import cluster
+from dslab.view.still.picture import cluster
 from dslab.view.words import plain_text
 from tests.fixtures import raft_membership_cases
 

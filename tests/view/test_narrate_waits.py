@@ -5,7 +5,7 @@ from dslab.sim import simulate
 from dslab.sim.case import at
 from dslab.view.narrate import narrate
 from dslab.view.scene import read
-from dslab.view.storyboard import storyboard
+from dslab.view.still.storyboard import storyboard
 
 N3_DOWN = [at(5, "crash", node="n3")]
 

@@ -8,9 +8,9 @@ from dslab import Node, System, at
 from dslab.protocols import chord
 from dslab.sim import simulate
 from dslab.view import narrate, read, storyboard
-from dslab.view.ringpicture import ring
 from dslab.view.scene import scene_at
 from dslab.view.sentences.rings import bits_of, distance, key_text, lookups_of, positions_of
+from dslab.view.still.ringpicture import ring
 from dslab.view.words import plain_text
 
 SCHEDULE = [

@@ -11,13 +11,13 @@ import dslab
 from dslab import HistoryChart, Lab, Operation, Prediction, Row, at, puzzle, simulate
 from dslab.authoring.figures import WorkedRun
 from dslab.authoring.figures.drawing import draw
+from dslab.common.places import PACKAGE
 from dslab.experiments import figures
 from dslab.experiments.downtime_figures import figure_downtimes
 from dslab.experiments.election_figures import figure_16
 from dslab.lessons import nines, tls
 from dslab.lessons.balancing.figure import draw_balancer
 from dslab.lessons.tokens import bank, show_token
-from dslab.places import PACKAGE
 from dslab.protocols import chord, failover, leases, raft, retries, shared_memory
 from dslab.protocols.shop.comparison import two_stores
 from dslab.protocols.zookeeper import scenes

@@ -14,11 +14,11 @@ from dslab.sim.staging import Staging
 from dslab.view.captions import Wording, wording
 from dslab.view.gloss import message_classes
 from dslab.view.lanes import lay_out
-from dslab.view.picture import FRAME, cluster, draw_cluster
 from dslab.view.scene import read, scene_at
 from dslab.view.sentences.quorums import version_words
 from dslab.view.still.canvas import Canvas
 from dslab.view.still.captions import Lettering
+from dslab.view.still.picture import FRAME, cluster, draw_cluster
 from dslab.view.tints import Tints
 from tests.view.own_names import NAMES, SUBCLASS, USES, program
 

@@ -12,8 +12,8 @@ from dslab.sim import simulate
 from dslab.sim.verbs import VERB_TABLE
 from dslab.view import narrate, pack, read
 from dslab.view.gloss import reply_types
-from dslab.view.picture import cluster
 from dslab.view.scene import scene_at
+from dslab.view.still.picture import cluster
 from dslab.view.survey import survey
 from dslab.view.svg import DANGER
 

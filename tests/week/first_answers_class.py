@@ -9,7 +9,7 @@ from pathlib import Path
 
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.source import read_source
-from dslab.first_answers import stored
+from dslab.common.first_answers import stored
 from dslab.week.answers.catalogue import catalogue_of
 
 NAME, SOURCE = "02-consensus", NOTEBOOKS / "source" / "02_consensus"

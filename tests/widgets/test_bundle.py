@@ -7,7 +7,7 @@ from itertools import combinations
 import pytest
 
 from dslab import Lab, Node, System
-from dslab.joiner.modules import read_module
+from dslab.common.joiner.modules import read_module
 from dslab.protocols import chord, crdt, multi_paxos, raft
 from dslab.protocols.quorum import abd
 from dslab.widgets import bundle

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 from dslab.view.colours import DARK, ISLANDS, LIGHT, TERMS
 from dslab.widgets import bundle
 

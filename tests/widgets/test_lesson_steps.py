@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from dslab import Lab, raft
-from dslab.authoring.conditions import slips_in
+from dslab.authoring.lint.conditions import slips_in
 from tests.browser.course_labs import course_labs, edited_lab
 from tests.browser.step_gestures import GESTURES, require_gestures
 from tests.sections import shipped_sources

@@ -8,10 +8,10 @@ import tomllib
 import pytest
 from jupyter_client.manager import start_new_kernel
 
-from dslab.commands.installers import reason_of
+from dslab.commands.setup.installers import reason_of
 from dslab.widgets.note import WIDGET
+from tests.commands.setup.test_setup import leave_out_without_index
 from tests.places import ROOT
-from tests.test_setup import leave_out_without_index
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("uv"), pytest.mark.timeout(600)]
 

@@ -13,7 +13,7 @@ from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
 
 import dslab
-from dslab.widgets import hints
+from dslab.widgets.checks import hints
 from tests.benchmarks import pointing
 
 pytestmark = pytest.mark.slow

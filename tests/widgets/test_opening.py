@@ -14,7 +14,7 @@ from dslab.check.exercises.importer import importer
 from dslab.check.exercises.modules import NO_MODULES
 from dslab.lessons.forward_secrecy.judge import judge_tls_settings
 from dslab.lessons.tls.judge import judge_client
-from dslab.widgets import hints
+from dslab.widgets.checks import hints
 from dslab.widgets.progress.verdicts import failure_card
 
 HEADING = "# ---- exercise: votes (write your answer in this cell) ----\n"

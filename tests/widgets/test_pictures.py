@@ -10,7 +10,7 @@ from dslab.protocols import broadcast, chord, highest_id, lost_requests, paxos, 
 from dslab.sim.case import Case
 from dslab.sim.finding import Finding
 from dslab.widgets import runs
-from dslab.widgets.check_lab import CheckLab
+from dslab.widgets.checks.check_lab import CheckLab
 from tests.widgets.test_lab import Browser
 
 CRASH = {"branch": "A", "at_us": 35_000, "seen_us": 50_000, "verb": "crash", "args": {"node": "n1"}}

@@ -15,10 +15,10 @@ import dslab
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.outline import OUTLINE, outline_of
 from dslab.check.exercises.feedback import CheckFailed, wrong_answer
-from dslab.commands.course.files import names_below
-from dslab.contents import Exercise, read_outline
+from dslab.common.contents import Exercise, read_outline
+from dslab.release.files import names_below
 from dslab.sim.feedback import Verbatim
-from dslab.widgets import error_cards
+from dslab.widgets.notebook import error_cards
 from dslab.widgets.progress import show
 from dslab.widgets.progress.cards import Cards
 from dslab.widgets.progress.record import FILE, Record

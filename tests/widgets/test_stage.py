@@ -12,8 +12,8 @@ from dslab.sim import NodeError
 from dslab.sim.case import at
 from dslab.view import read
 from dslab.view.gloss import message_class
-from dslab.view.picture import cluster
 from dslab.view.scene import scene_at
+from dslab.view.still.picture import cluster
 
 
 def texts(system: System, message: str, beside: str | None = None) -> list[str]:

@@ -33,7 +33,7 @@ def test_the_bare_run_is_saved_and_recorded(shown):
 
 @pytest.mark.parametrize("by_person", [True, False])
 def test_the_verdict_stays_until_a_person_sees_the_proof(by_person, capsys):
-    with patch("dslab.widgets.shell.notebook_shell") as shell, patch("dslab.widgets.note.display") as display:
+    with patch("dslab.widgets.notebook.shell.notebook_shell") as shell, patch("dslab.widgets.note.display") as display:
         shell().parent_header = {"content": {"allow_stdin": by_person}}
         lab = show_without(paxos.theory.PROOF, "R5")
     assert "fails" in (display.call_args.args[0]["text/plain"] if by_person else capsys.readouterr().out)

@@ -13,7 +13,7 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from dslab.limits import NESTING
+from dslab.common.limits import NESTING
 
 from .history import HistoryError, hashable
 

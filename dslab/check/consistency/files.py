@@ -9,7 +9,7 @@ import os
 import zlib
 from pathlib import Path
 
-from dslab.limits import HISTORY_BYTES, MB
+from dslab.common.limits import HISTORY_BYTES, MB
 
 from .history import HistoryError
 

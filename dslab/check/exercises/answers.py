@@ -16,15 +16,15 @@ from dslab.sim.wording import count, listed
 
 from ..assumptions import excuses
 from ..emptiness import note_case
-from ..expected_replies import in_check
 from ..explorer.counterexample import failed as error_verdict
 from ..failure import Failure
 from ..floods import FloodLimited, simulate_until_flood
 from ..grading_mode import is_grading, is_hidden_check
 from ..invariants import NOT_EVALUABLE, VIOLATED, Verdict, first_violation, verdicts_on
-from ..progress import settled, unanswered
+from ..liveness.expected_replies import in_check
+from ..liveness.progress import settled, unanswered
+from ..liveness.rest import Rest
 from ..random_faults import KINDS, random_schedule, read_kinds
-from ..rest import Rest
 from ..shrink import Minimiser, Spent
 from .calls import try_calls
 from .divergence import find_divergence, limits_of_hint

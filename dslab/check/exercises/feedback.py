@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from itertools import takewhile
 from typing import Any
 
-from dslab import places
+from dslab.common import places
 from dslab.sim import DslabError, System, Trace
 from dslab.sim.case import Case
 from dslab.sim.feedback import QUESTION, Fact, Row, Verbatim, feedback_lines, question_first

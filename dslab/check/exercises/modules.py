@@ -14,7 +14,7 @@ from importlib.util import decode_source
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-from dslab.limits import MODULE_BYTES, MODULE_FILES
+from dslab.common.limits import MODULE_BYTES, MODULE_FILES
 
 Read = Callable[[str], bytes | None]    # the file at a path below the notebook's folder; None if there is none
 Names = Callable[[str], tuple[set[str], set[str]]]      # what a cell defines, and what it takes from other cells

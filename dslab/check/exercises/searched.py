@@ -6,8 +6,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from dslab.check.expected_replies import in_check
 from dslab.check.grading_mode import is_grading
+from dslab.check.liveness.expected_replies import in_check
 from dslab.sim import BudgetError, DslabError, simulate
 from dslab.sim.debuggers import no_breakpoints
 

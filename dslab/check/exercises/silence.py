@@ -7,9 +7,9 @@ from collections.abc import Callable, Sequence
 from dslab.sim import System
 from dslab.sim.case import Case
 
-from ..control_run import control_cases, find_silence, sentence_of
 from ..emptiness import note_empty
-from ..expected_replies import Replies, judge_silence
+from ..liveness.control_run import control_cases, find_silence, sentence_of
+from ..liveness.expected_replies import Replies, judge_silence
 from .advice import advised
 from .feedback import folded, wrong_answer
 

@@ -20,7 +20,7 @@ from pathlib import Path
 from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any
 
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 from dslab.sim import Client, Node
 from dslab.sim.frames import is_cell
 

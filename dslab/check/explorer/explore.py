@@ -29,7 +29,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal
 
 from dslab.check.grading_mode import is_grading
-from dslab.memory import free_bytes
+from dslab.common.memory import free_bytes
 from dslab.sim import System
 from dslab.sim.commands import warn_of_commands
 from dslab.sim.errors import ScheduleError
@@ -37,7 +37,7 @@ from dslab.sim.guard import forbidden_calls
 from dslab.sim.numpy_numbers import accepts_numpy
 from dslab.sim.watchdog import watched
 
-from ..expected_replies import judge_silence
+from ..liveness.expected_replies import judge_silence
 from .bounds import Bounds
 from .dead_ends import as_observer
 from .exploration import EXHAUSTED, Exploration, Stage

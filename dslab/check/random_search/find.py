@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from dslab.check.consistency.properties import linearizable
-from dslab.check.progress import every_request_is_answered
+from dslab.check.liveness.progress import every_request_is_answered
 from dslab.check.random_faults import KINDS, Kind, read_kinds
 from dslab.sim import Client, NodeError, ScheduleError, System
 from dslab.sim.case import Case

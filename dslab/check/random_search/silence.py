@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import re
 
-from dslab.check.calm import Calm
-from dslab.check.control_run import Request, find_silence, find_unanswered, open_requests, silent_run
-from dslab.check.expected_replies import are_replies_required
 from dslab.check.failure import Failure
 from dslab.check.invariants import title_of
-from dslab.check.progress import calmed
+from dslab.check.liveness.calm import Calm
+from dslab.check.liveness.control_run import Request, find_silence, find_unanswered, open_requests, silent_run
+from dslab.check.liveness.expected_replies import are_replies_required
+from dslab.check.liveness.progress import calmed
 from dslab.sim import System, Trace
 from dslab.sim.case import Case
 from dslab.sim.schedule import Action

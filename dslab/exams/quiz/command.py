@@ -12,6 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from dslab.common.outputs import Output
 from dslab.exams import paper
 from dslab.exams.compose import digest
 from dslab.exams.cover import FIELDS
@@ -26,7 +27,6 @@ from dslab.grading.cli import UsageError, default_workers, layers_here, progress
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
 from dslab.marks.platforms.class_list import Student, read_roster
 from dslab.marks.text import some, visible
-from dslab.outputs import Output
 
 Data = dict[str, Any]
 STRAY = 4  # a build with this many times fewer answers than the other was handed in by mistake

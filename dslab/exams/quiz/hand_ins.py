@@ -9,7 +9,8 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from dslab.check.exercises.modules import Modules, answer_cells, as_python, read_file
-from dslab.contents import CELLS, read_data
+from dslab.common.contents import CELLS, read_data
+from dslab.common.places import PACKAGE, ROOT
 from dslab.grading.reading.assignment import assignment_of, read_assignment
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, read_notebook
@@ -18,7 +19,6 @@ from dslab.grading.reading.program_answers import Folders, described, folders_of
 from dslab.grading.reading.program_folders import from_disk
 from dslab.grading.running.merge import Merged, merge
 from dslab.marks.assignment import Assignment
-from dslab.places import PACKAGE, ROOT
 from dslab.programs.source import SUFFIXES, BuildError, Source
 
 SERVERS = {"whole-raft": "MyRaft", "whole-quorum": "Store"}

@@ -12,14 +12,14 @@ from typing import Any, NamedTuple
 import anywidget
 import traitlets
 
+from dslab.common.host import colab_notebook, current_host, notebook_path
 from dslab.exams import pages
-from dslab.host import colab_notebook, current_host, notebook_path
 from dslab.sim.wording import count
 from dslab.widgets.bundle import STATIC
 from dslab.widgets.note import changing_note, show_note
+from dslab.widgets.notebook.shell import notebook_shell, request_of_person
 from dslab.widgets.onpage import InCell
 from dslab.widgets.progress.hand_in import with_metadata_of
-from dslab.widgets.shell import notebook_shell, request_of_person
 
 _FULL = (
     "Your code yields a full sheet of questions. The real quiz uses other runs, but may repeat some of these changes."

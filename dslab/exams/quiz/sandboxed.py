@@ -14,13 +14,13 @@ from contextlib import contextmanager
 from functools import cache
 from typing import Any
 
+from dslab.common.limits import ANSWER_SECONDS
 from dslab.exams.quiz.hand_ins import SERVERS, Code
 from dslab.exams.quiz.questions import draw_questions
 from dslab.grading.reading.cell_names import import_statements
 from dslab.grading.reading.program_answers import described_source
 from dslab.grading.student_process.connection import StudentGone
 from dslab.grading.student_process.session import Session
-from dslab.limits import ANSWER_SECONDS
 from dslab.services.confined import MachineError
 
 HANDLER_SECONDS = 1.0  # short, because most hand-ins have changes that cause an endless loop

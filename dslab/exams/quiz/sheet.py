@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from itertools import takewhile
 from typing import Any, NamedTuple
 
+from dslab.common.outputs import Output
 from dslab.exams.compose import SCHEMA, digest
 from dslab.exams.folder import ExamError, Folder, Wishes
 from dslab.exams.question import POINTS
@@ -18,7 +19,6 @@ from dslab.exams.quiz.changes import listing
 from dslab.exams.syllabus import Syllabus
 from dslab.marks.platforms.class_list import Student
 from dslab.marks.text import visible
-from dslab.outputs import Output
 
 Data = dict[str, Any]
 Cell = list[tuple[str, str]]

@@ -22,12 +22,12 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from dslab.check.exercises.tripwire import Tripwire
-from dslab.children import end_with_input, start_module
+from dslab.common.children import end_with_input, start_module
+from dslab.common.limits import ANSWER_SECONDS
 from dslab.exams.quiz.hand_ins import SERVERS, Code
 from dslab.exams.quiz.questions import Drawn, draw_questions
 from dslab.grading.reading.cell_code import NoShell
 from dslab.grading.student_process.answer_server import Student
-from dslab.limits import ANSWER_SECONDS
 from dslab.programs.build import build
 from dslab.sim import watchdog
 

@@ -1,8 +1,8 @@
 """Installs Kafka's client when it is first imported, and gives way to it.
 
 Cells and programs import the client before anything of dslab. So an editable install puts this folder on the path
-(see commands/link.py), after site-packages: Python gets here only if the client is missing. Under `lab` the folder
-comes first, until `extras.is_installed` moves it to the end.
+(see commands/setup/link.py), after site-packages: Python gets here only if the client is missing. Under `lab` the
+folder comes first, until `extras.is_installed` moves it to the end.
 """
 
 import importlib

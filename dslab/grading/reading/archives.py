@@ -10,9 +10,9 @@ import zipfile
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from dslab.common.limits import ZIP_FILES, ZIP_LIST_BYTES
 from dslab.grading.reading import hand_in_file
 from dslab.grading.reading.hand_in_file import HandInError
-from dslab.limits import ZIP_FILES, ZIP_LIST_BYTES
 
 MAX_ENTRIES = ZIP_FILES
 _PLAIN = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)  # the others may ask for any amount of memory

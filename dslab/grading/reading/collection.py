@@ -16,6 +16,7 @@ from dataclasses import replace
 from pathlib import Path, PurePath
 from typing import NamedTuple
 
+from dslab.common.outputs import is_same
 from dslab.grading.reading import archives
 from dslab.grading.reading.discovery import ADVICE, Found, is_left_behind, is_notebook, is_zip, with_unique_names
 from dslab.grading.reading.duplicates import Owner, code_beside
@@ -26,7 +27,6 @@ from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports_folder import written_in
 from dslab.marks.results import MISNAMED, NOT_A_NOTEBOOK
 from dslab.marks.text import some, visible
-from dslab.outputs import is_same
 
 _DOCUMENT = re.compile(r".*\.(pdf|html?|docx?|odt|pages|py|rar|7z|tar|t?gz)", re.IGNORECASE)  # handed in by mistake
 _PACKING_LISTS = ("index.html", "submission_metadata.yml", "submission_secret.txt", "timestamp.txt")

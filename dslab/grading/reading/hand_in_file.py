@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
-from dslab.limits import HAND_IN_BYTES, HAND_IN_TEXT_BYTES, NESTING
+from dslab.common.limits import HAND_IN_BYTES, HAND_IN_TEXT_BYTES, NESTING
 from dslab.marks.results import Flag, flag
 
 LARGEST_FILE = HAND_IN_BYTES
@@ -26,7 +26,7 @@ _TOKEN = re.compile(rb'"(?>[^"\\]++|\\.)*+"?|[\[\]{}]', re.DOTALL)
 
 # What is in a notebook and in no answer: the key, as it stands there, and the depth of brackets around it.
 _HEAVY = {b'"outputs"': 3, b'"attachments"': 3, b'"widgets"': 2}
-_FIRST_ANSWERS = b'"first"', 7  # likewise, in an output's metadata; dslab/first_answers.py has the format
+_FIRST_ANSWERS = b'"first"', 7  # likewise, in an output's metadata; dslab/common/first_answers.py has the format
 _FIRST_ANSWERS_OUTPUT = b'{"output_type": "display_data", "data": {}, "metadata": {"dslab": {"first": %s}}}'
 
 

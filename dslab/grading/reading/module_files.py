@@ -22,12 +22,12 @@ from dslab.check.exercises.modules import (
     top_level,
     written_files,
 )
+from dslab.common.limits import MODULE_BYTES
 from dslab.grading.reading import archives
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.discovery import Found, without_ending
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, notebook_of
 from dslab.grading.running.merge import Merged, asked_names, merge
-from dslab.limits import MODULE_BYTES
 from dslab.marks.assignment import Assignment
 from dslab.marks.platforms.origins import split_upload
 from dslab.services.confined import MachineError

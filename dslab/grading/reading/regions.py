@@ -23,7 +23,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from dslab.check.expected_replies import DIRECTIVE
+from dslab.check.liveness.expected_replies import DIRECTIVE
 from dslab.grading.reading.program_cells import program_cell
 
 BEGIN, STUB, END = "### BEGIN SOLUTION", "### STUB", "### END SOLUTION"

@@ -6,11 +6,11 @@ import time
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import NamedTuple
 
-from dslab.disk_space import why_no_room, why_no_scratch
+from dslab.common.disk_space import why_no_room, why_no_scratch
+from dslab.common.limits import GRADER_FILE_BYTES
 from dslab.grading.reading.support_files import NOTHING, Beside
 from dslab.grading.running import worker
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
-from dslab.limits import GRADER_FILE_BYTES
 from dslab.marks.results import Result
 from dslab.sandbox import confinement
 from dslab.services import confined

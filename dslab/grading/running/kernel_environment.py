@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from dslab.check.grading_mode import GRADING
-from dslab.places import ROOT
+from dslab.common.places import ROOT
 
 # What an interpreter needs to start on Linux, macOS and Windows, and where programs are; all else could change outputs.
 _KEPT = (

@@ -13,14 +13,14 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from dslab.check.exercises.modules import NO_MODULES, Modules
-from dslab.disk_space import why_no_scratch
+from dslab.common.disk_space import why_no_scratch
+from dslab.common.locks import take_lock
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.grading.reading.program_answers import Folders
 from dslab.grading.reading.support_files import Beside, write_beside
 from dslab.grading.running.merge import merged_notebook
 from dslab.grading.running.outcome import Outcome, Ran, culprit, read_feedback
 from dslab.grading.student_process.fork_server import GIVEN, KEPT, LOCK, remove_if_left
-from dslab.locks import take_lock
 from dslab.marks.assignment import Assignment
 from dslab.services.confined import MachineError
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from dslab.check.expected_replies import REQUIRED
+from dslab.check.liveness.expected_replies import REQUIRED
+from dslab.common.places import PACKAGE
 from dslab.grading.reading.regions import fingerprint
 from dslab.marks.assignment import Assignment
-from dslab.places import PACKAGE
 
 PROVED = "grading/proved.txt"  # the fingerprints of the course's own exercises; `python -m tests.reference` writes it
 

@@ -20,14 +20,14 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from dslab.common.limits import ANSWER_MEMORY
+from dslab.common.locks import take_lock
+from dslab.common.system_calls import ABI
 from dslab.grading.running.kernel_environment import clean_environment
 from dslab.grading.student_process.answer_server import Student
 from dslab.grading.student_process.channel import Channel, ClosedError
-from dslab.limits import ANSWER_MEMORY
-from dslab.locks import take_lock
 from dslab.sandbox import audit, confinement, private_network, privileges
 from dslab.services.student.process import DOORS
-from dslab.system_calls import ABI
 
 LOCK = "grading-worker.lock"  # in a worker's folder
 GIVEN = "given"  # there too: the files beside the assignment that students have

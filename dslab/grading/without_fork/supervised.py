@@ -20,11 +20,11 @@ from typing import Any
 
 import psutil
 
-from dslab.children import end_with_input, start_module
+from dslab.common.children import end_with_input, start_module
+from dslab.common.limits import ANSWER_MEMORY, ANSWER_SECONDS
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.grading.student_process.process_size import resident_bytes
 from dslab.grading.without_fork.in_process import Job, Notes, run_in_process
-from dslab.limits import ANSWER_MEMORY, ANSWER_SECONDS
 from dslab.marks.assignment import Cell
 
 # Times the grader's limit. Unlike the grader, this counts imports, waiting for a processor, and a check's own work.

@@ -1,6 +1,6 @@
 """Servers in any language: starters, and the checks for unique ids and for broadcast. What runs is in `programs/`."""
 
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from . import judge, questions, trials
 from .starting import starter

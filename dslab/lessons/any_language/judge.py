@@ -16,7 +16,7 @@ from dslab.programs.workloads import answered
 from dslab.sim import DslabError, System, Trace, simulate
 from dslab.sim.errors import BudgetError
 from dslab.sim.wording import count
-from dslab.widgets.shell import show_after_cell
+from dslab.widgets.notebook.shell import show_after_cell
 
 from .trials import CALM_MS, Trial
 

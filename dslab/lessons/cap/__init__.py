@@ -1,6 +1,6 @@
 """CAP: two stores under one network partition. What runs is in `protocols/shop`."""
 
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from . import judge
 

@@ -1,6 +1,6 @@
 """Logical clocks. What runs is in `protocols/vector_clocks`."""
 
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from . import judge
 

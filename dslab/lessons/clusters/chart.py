@@ -7,12 +7,12 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.check.invariants import title_of
+from dslab.common.limits import RECORDING_BYTES
+from dslab.common.outputs import replace_file
 from dslab.lessons.kafka.replay import moments as kafka
 from dslab.lessons.kafka.replay.nodes import acknowledged_are_kept, replay_cluster
 from dslab.lessons.zookeeper.replay import moments as zookeeper
 from dslab.lessons.zookeeper.replay.nodes import jobs_do_not_mix, replay_ensemble
-from dslab.limits import RECORDING_BYTES
-from dslab.outputs import replace_file
 from dslab.protocols.zookeeper.properties import one_holder
 from dslab.sim import Trace
 from dslab.sim.errors import TraceError

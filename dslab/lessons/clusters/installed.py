@@ -7,7 +7,7 @@ from dslab.services.java.installed import NotFetchedError, NotInstalledError, fi
 from dslab.services.java.jars import bar_in_terminal
 from dslab.services.kafka.memory import BROKER_BYTES
 from dslab.widgets.note import progress_bar
-from dslab.widgets.shell import notebook_shell
+from dslab.widgets.notebook.shell import notebook_shell
 
 CLUSTER_BYTES = {"zookeeper": 250_000_000, "kafka": 3 * BROKER_BYTES}  # of three members and their clients
 

@@ -13,7 +13,7 @@ from dslab.sim import DslabError
 from dslab.sim.schedule import call
 from dslab.widgets.lab import Lab
 from dslab.widgets.note import changing_note, show_measured
-from dslab.widgets.shell import notebook_shell, request_of_person
+from dslab.widgets.notebook.shell import notebook_shell, request_of_person
 
 from .chart import show_recording
 from .twin import Comparison, Twin

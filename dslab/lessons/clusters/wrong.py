@@ -11,8 +11,8 @@ from dslab.lessons.clusters.chart import LiveChart, show_recording
 from dslab.services.student.process import Log
 from dslab.services.student.troubles import failed_with_log
 from dslab.sim import Trace
+from dslab.widgets.notebook.shell import show_after_cell
 from dslab.widgets.progress.show import show_outcome
-from dslab.widgets.shell import show_after_cell
 
 ANY_SLIP = "What does this line expect, and what does it actually get?"
 

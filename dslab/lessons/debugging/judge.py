@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dslab.sim import ClientReply, ClientRequest, Node, System
-from dslab.widgets.report import verify
+from dslab.widgets.checks.report import verify
 
 from . import photos, seats
 

@@ -3,7 +3,7 @@
 A detector is a `Rule` of protocols/failover/heartbeats.py, and recordings.py there has the heartbeats.
 """
 
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from . import phi, timeouts
 

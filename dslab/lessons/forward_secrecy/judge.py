@@ -10,7 +10,7 @@ from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import WrongAnswerError, folded, wrong_answer
 from dslab.services.student.old_shop import OLD_VERSIONS
 from dslab.sim.feedback import Verbatim
-from dslab.widgets.hints import pointing
+from dslab.widgets.checks.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from .line import ECDHE, MODERN, PAYMENT, RSA, RSA_CIPHER

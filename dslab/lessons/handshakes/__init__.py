@@ -1,6 +1,6 @@
 """Handshakes under attack. What runs is in `protocols/needham_schroeder`; the search is in `check/attacker`."""
 
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from . import judge
 

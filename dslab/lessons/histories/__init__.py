@@ -1,6 +1,6 @@
 """Histories that students write and judge, and a linearizability checker of their own."""
 
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from . import own_checker, puzzle_series
 

@@ -10,8 +10,8 @@ import threading
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
+from dslab.common.memory import free_bytes
 from dslab.lessons.clusters.installed import why_missing
-from dslab.memory import free_bytes
 from dslab.services import confined, idle
 from dslab.services.kafka import Brokers, Mock, ServiceError, kafka, standin
 from dslab.services.kafka.brokers import require_client

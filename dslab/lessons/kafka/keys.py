@@ -13,7 +13,7 @@ from dslab.check.exercises.calls import Condition, Situation, judged_result
 from dslab.check.exercises.feedback import folded, wrong_answer
 from dslab.check.exercises.printed import held_back
 from dslab.sim import DslabError
-from dslab.widgets.hints import pointing
+from dslab.widgets.checks.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 Event = dict[str, Any]

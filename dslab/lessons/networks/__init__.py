@@ -1,6 +1,6 @@
 """Networks as graphs: spanning trees, and crashes that split a network. What runs is in `protocols/flooding`."""
 
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from . import spanning_tree, splits
 

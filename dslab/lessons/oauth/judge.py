@@ -18,7 +18,7 @@ from dslab.services.web import VisitError
 from dslab.services.web.browser import Browser, real_browser
 from dslab.sim import DslabError
 from dslab.sim.feedback import Verbatim, feedback_lines
-from dslab.widgets.hints import pointing
+from dslab.widgets.checks.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from .login_trials import TRIALS, wrong_values

@@ -14,7 +14,7 @@ from typing import Any
 
 from dslab.check.consistency.history import LEGAL, VIOLATION, check_history
 from dslab.check.invariants import first_violation
-from dslab.check.progress import settled
+from dslab.check.liveness.progress import settled
 from dslab.check.random_faults import Kind, random_schedule
 from dslab.protocols.kv_store import cases, one_group, parse, shards
 from dslab.protocols.raft import LATENCY

@@ -1,6 +1,6 @@
 """Retries, backoff and retry storms. What runs is in `protocols/retries`."""
 
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from . import judge
 

@@ -46,7 +46,7 @@ def call_the_bank(*, tls: bool) -> None:
     if os.name != "posix":
         print(f"{title}: this run needs Linux or macOS. On Windows, you can run the course in WSL.")
         return
-    from dslab.certificates import Authority  # here, because each node's process imports this file
+    from dslab.common.certificates import Authority  # here, because each node's process imports this file
 
     system = System({"bank": Bank, "shop": Merchant, "hotel": Merchant})
     forged = {"hotel": Authority("Impostor").issue("hotel", use="both")} if tls else {}

@@ -15,7 +15,7 @@ from dslab.services.student.process import Log
 from dslab.services.student.troubles import failed_with_log
 from dslab.services.tls import Authority
 from dslab.sim.feedback import Verbatim
-from dslab.widgets.hints import pointing
+from dslab.widgets.checks.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from .steps import SHOP

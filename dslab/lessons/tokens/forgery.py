@@ -13,7 +13,7 @@ from dslab.services import tokens
 from dslab.services.tokens.keys import Key
 from dslab.view.words import UNANSWERED
 from dslab.widgets.charts.chart import Chart
-from dslab.widgets.hints import pointing
+from dslab.widgets.checks.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from .bank import BANK, NOW, PUBLIC, log_in

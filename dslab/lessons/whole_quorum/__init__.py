@@ -9,7 +9,7 @@
     judge.py        the verdict, with a short run
 """
 
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from . import judge, scenes, steps, targets
 from .steps import Run, Step

@@ -22,7 +22,7 @@ from dslab.sim.case import Case
 from dslab.sim.errors import BudgetError, StormError
 from dslab.sim.feedback import Fact, Verbatim
 from dslab.sim.wording import count, listed
-from dslab.widgets.shell import show_after_cell
+from dslab.widgets.notebook.shell import show_after_cell
 
 from .director import START_MS, Director, Story
 from .findings import VERDICTS, Finding, finding_in

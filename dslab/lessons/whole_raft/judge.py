@@ -23,7 +23,7 @@ from dslab.sim.feedback import Verbatim
 from dslab.sim.trace import status_in
 from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import count
-from dslab.widgets.report import reporting
+from dslab.widgets.checks.report import reporting
 
 from .cluster import cluster
 from .progress import BOUND_MS, overdue

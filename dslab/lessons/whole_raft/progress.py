@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from dslab.check.invariants import VIOLATED, Verdict
-from dslab.check.progress import TITLE
+from dslab.check.liveness.progress import TITLE
 from dslab.sim import Trace, Violation
 
 from .cluster import LATENCY

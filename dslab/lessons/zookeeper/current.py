@@ -9,8 +9,8 @@ from contextlib import ExitStack, closing, contextmanager
 
 from kazoo.exceptions import ZookeeperError
 
+from dslab.common.memory import why_no_room
 from dslab.lessons.clusters.installed import CLUSTER_BYTES, why_missing
-from dslab.memory import why_no_room
 from dslab.services import confined, idle
 from dslab.services.zookeeper import Ensemble, ServiceError, standin, zookeeper
 from dslab.services.zookeeper.inspector import Inspector

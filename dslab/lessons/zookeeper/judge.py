@@ -17,7 +17,7 @@ from dslab.services.student.launch import LaunchError
 from dslab.services.student.troubles import SLIPS, is_stub
 from dslab.services.zookeeper import ServiceError
 from dslab.sim import DslabError
-from dslab.widgets.hints import pointing
+from dslab.widgets.checks.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from . import scripts

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from dslab.limits import MARKS_FILE_BYTES, MB
+from dslab.common.limits import MARKS_FILE_BYTES, MB
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.text import visible
 

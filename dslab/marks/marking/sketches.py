@@ -8,7 +8,7 @@ from collections.abc import Callable
 from functools import partial
 from urllib.parse import unquote_to_bytes
 
-from dslab.limits import ANSWER_SKETCH_BYTES, ANSWER_SKETCHES, MB
+from dslab.common.limits import ANSWER_SKETCH_BYTES, ANSWER_SKETCHES, MB
 from dslab.marks.marking.answers import digest
 from dslab.marks.results import DESIGN, Result, Sketch, by_hand
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from dslab.limits import CLASS_SIZE
+from dslab.common.limits import CLASS_SIZE
 from dslab.marks.platforms.headings import TAKEN_FOR, cell_of, column_name, key, plain
 from dslab.marks.platforms.roster import MAIL, TITLE_ROWS, Roster, fit_of_headings, heading_row
 from dslab.marks.platforms.tables import GradebookError, Rows, is_workbook, read_bytes, rows_in, text_in

@@ -14,10 +14,10 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from dslab.common.outputs import Output
 from dslab.marks.platforms.origins import Origin, origins
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import MISNAMED, NOT_A_NOTEBOOK, Entry
-from dslab.outputs import Output
 
 PLATFORMS = ("moodle", "canvas", "brightspace", "nbgrader")
 # Importing a file changes a student's record, and Moodle skips the rows of a worksheet that are older than that.

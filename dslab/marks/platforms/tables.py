@@ -16,7 +16,8 @@ from itertools import islice
 from pathlib import Path
 from typing import NamedTuple
 
-from dslab import extras, limits
+from dslab import extras
+from dslab.common import limits
 from dslab.marks.platforms import workbooks
 
 DELIMITERS = ("\t", ";", ",", "|")  # of two that fit equally well, the first: a comma may be part of a number or a name

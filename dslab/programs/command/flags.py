@@ -9,8 +9,8 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any, NoReturn
 
-from dslab import limits
-from dslab.arguments import Parser, number, whole_number
+from dslab.common import limits
+from dslab.common.arguments import Parser, number, whole_number
 
 from ..workloads import LATENCY_DISTS, TOPOLOGIES, WORKLOADS
 from ..workloads.judges import models

@@ -9,8 +9,8 @@ from html import escape
 from pathlib import Path
 from typing import Any
 
-from dslab.limits import PROGRAM_PAGE_EVENTS
-from dslab.outputs import OutputError, check_file, marked, write_file
+from dslab.common.limits import PROGRAM_PAGE_EVENTS
+from dslab.common.outputs import OutputError, check_file, marked, write_file
 
 from .flags import command_line
 from .report import printable

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from dslab.check.consistency.history import LEGAL, UNKNOWN, VIOLATION
 from dslab.check.consistency.successes import ENOUGH_ATTEMPTS, MAY_ALWAYS_FAIL, never_succeeded, tally, type_of
-from dslab.limits import PROGRAM_EVENTS
+from dslab.common.limits import PROGRAM_EVENTS
 from dslab.sim import DslabError, Network, NodeError, System, Trace
 from dslab.sim.collector import uncollected
 from dslab.sim.simulation import Simulation

@@ -9,10 +9,10 @@ from typing import cast
 
 from dslab.check.consistency.history import UNKNOWN
 from dslab.check.consistency.successes import Tally, never_succeeded, tally
-from dslab.check.control_run import silent_run
 from dslab.check.failure import Failure
 from dslab.check.invariants import NOT_YET, Verdict
-from dslab.check.progress import BENEFIT_OF_DOUBT, calmed
+from dslab.check.liveness.control_run import silent_run
+from dslab.check.liveness.progress import BENEFIT_OF_DOUBT, calmed
 from dslab.check.random_faults import Kind, read_kinds
 from dslab.check.random_search.display import Progress
 from dslab.check.random_search.judge import Judge

@@ -9,7 +9,7 @@ threads wait, the step is over, and the simulator learns the earliest deadline. 
     threads.py      which thread runs; births, deaths and signals
     waits.py        the system calls that wait
     storage.py      the system calls that open, rename and sync files
-    calls.py        the other system calls; the table of all is dslab/system_calls.py
+    calls.py        the other system calls; the table of all is dslab/common/system_calls.py
     watcher.py      notices a program that does not come back: it loops, blocks, or fills memory or disk
     processor.py    keeps tracer and programs on one processor, which makes a stop cheap
 

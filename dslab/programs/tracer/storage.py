@@ -14,8 +14,8 @@ from functools import partial
 from pathlib import Path
 from random import Random
 
+from dslab.common.system_calls import NUMBER_OF, TRACED
 from dslab.sim import NodeError
-from dslab.system_calls import NUMBER_OF, TRACED
 
 from .. import limits
 from ..disk import TOO_LARGE, Disk

@@ -13,7 +13,7 @@ from itertools import cycle, permutations
 from random import Random
 from typing import Any
 
-from dslab.check.progress import calmed
+from dslab.check.liveness.progress import calmed
 from dslab.check.random_search.nemesis import Experience, Nemesis, Pace
 from dslab.check.random_search.styles import Watcher
 from dslab.project.briefs import READ

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from contextlib import ExitStack
 
-from dslab.limits import SEARCH_SECONDS
+from dslab.common.limits import SEARCH_SECONDS
 from dslab.project.briefs import Brief
 from dslab.project.clients import system_of
 from dslab.project.faults import Scenario

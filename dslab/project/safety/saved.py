@@ -9,9 +9,9 @@ import re
 from pathlib import Path
 from typing import Any
 
-from dslab.limits import MB, SAVED_RUN_BYTES
+from dslab.common.limits import MB, SAVED_RUN_BYTES
+from dslab.common.outputs import replace_file
 from dslab.marks.results import Result
-from dslab.outputs import replace_file
 from dslab.programs.source import Source
 from dslab.project.faults import Scenario
 from dslab.project.files import ProjectError

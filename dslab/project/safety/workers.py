@@ -13,9 +13,9 @@ from subprocess import DEVNULL, PIPE, Popen
 
 from dslab.check.exercises.printed import captured
 from dslab.check.random_search.display import PAUSE_S, progress_line
-from dslab.children import start_module
-from dslab.limits import MB, SAFETY_PROGRAM_SECONDS, SAFETY_RUN_SECONDS, SEARCH_SECONDS
-from dslab.memory import free_bytes
+from dslab.common.children import start_module
+from dslab.common.limits import MB, SAFETY_PROGRAM_SECONDS, SAFETY_RUN_SECONDS, SEARCH_SECONDS
+from dslab.common.memory import free_bytes
 from dslab.project.guarantees import MAJORITY
 from dslab.project.safety import worker
 from dslab.project.safety.host import Host

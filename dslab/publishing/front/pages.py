@@ -9,13 +9,13 @@ from typing import Any
 
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.parts import Part
-from dslab.contents import COURSE_DATA, Contents, read_contents
-from dslab.joiner import classic_script, join
+from dslab.common.contents import COURSE_DATA, Contents, read_contents
+from dslab.common.joiner import classic_script, join
+from dslab.common.templating import template_environment
 from dslab.playground.page import open_page
 from dslab.publishing.course import Files
 from dslab.publishing.front.runtime import runtime
 from dslab.publishing.lab.packages import named_by_content
-from dslab.templating import template_environment
 from dslab.widgets import bundle
 
 HERE = Path(__file__).parent

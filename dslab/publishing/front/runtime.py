@@ -11,11 +11,11 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from zipfile import ZIP_STORED, ZipFile
 
-from dslab.contents import NOTES, read_data
+from dslab.common.contents import NOTES, read_data
 from dslab.publishing.course import Files
 from dslab.publishing.lab import packages
 
-_NEEDED = re.compile(r"dslab/(\w+\.py|(check|debug|joiner|playground|protocols|sim|view|widgets)/.*\.(py|js|css))")
+_NEEDED = re.compile(r"dslab/(\w+\.py|(check|common|debug|playground|protocols|sim|view|widgets)/.*\.(py|js|css))")
 _PLAYGROUND_ONLY = re.compile(r"dslab/(check/exercises/(?!_|printed)|debug/|protocols/(?!raft/)\w+/|widgets/static/)")
 _UNUSED_LIBRARY = ("_pydatetime", "_pydecimal", "_pyio", "_pyrepl/", "asyncio/proactor", "asyncio/windows",
                    "compileall", "concurrent/futures/process", "configparser", "doctest", "email/", "encodings/cp1",

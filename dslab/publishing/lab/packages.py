@@ -13,11 +13,11 @@ from pathlib import Path
 from typing import Any
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-from dslab.commands.course.files import Files
-from dslab.commands.course.selection.decision import Selection, select
+from dslab.common.places import ROOT
 from dslab.lite.elsewhere import MODULES
-from dslab.places import ROOT
 from dslab.publishing import tools
+from dslab.release.files import Files
+from dslab.release.selection.decision import Selection, select
 
 PYODIDE, PYODIDE_SHA256 = "314.0.8", "9a52704e0ae5b07aaacb8e4fed9f1658e8024694a078695ea45ac79dee4cefcb"
 PYTHON = ("--python-version", "3.14", "--platform", "pyemscripten_2026_0_wasm32", "--platform", "manylinux2014_x86_64")

@@ -18,12 +18,13 @@ from nbformat.v4 import new_code_cell, new_notebook
 
 from dslab.authoring.cells import BuildError, SourceCell
 from dslab.authoring.execute import ExecutionError, execute
-from dslab.commands.course.cells import Cell, Notebook, key
-from dslab.commands.course.files import Files
 from dslab.lite import recorded
 from dslab.publishing.lab.packages import named_by_content
 from dslab.publishing.lab.recording import MARK
-from dslab.widgets import export, needed
+from dslab.release.cells import Cell, Notebook, key
+from dslab.release.files import Files
+from dslab.widgets import export
+from dslab.widgets.notebook import needed
 from dslab.widgets.png import PNG
 from dslab.widgets.saved import SVG
 

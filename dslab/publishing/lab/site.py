@@ -16,14 +16,14 @@ import nbformat
 from dslab.authoring.course import read_course, sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_place
 from dslab.authoring.source import read_source
-from dslab.commands.course.cells import Notebook, key, parse, to_bytes
-from dslab.commands.course.files import Files, names_below
-from dslab.commands.course.release import refuse_stale
-from dslab.commands.environment import say
+from dslab.commands.setup.environment import say
 from dslab.lite.update import STAMP, stamp_for
 from dslab.publishing.lab import packages
 from dslab.publishing.lab.runs import Recordings, cells_to_run
 from dslab.publishing.tools import ToolError
+from dslab.release.cells import Notebook, key, parse, to_bytes
+from dslab.release.files import Files, names_below
+from dslab.release.release import refuse_stale
 
 FIRST = "00-start-here.ipynb"
 _KERNEL = "@jupyterlite/pyodide-kernel-extension:kernel"

@@ -12,12 +12,12 @@ from dslab.authoring.folders import notebook_name
 from dslab.authoring.parts import CLAIM, PROOF, Part
 from dslab.authoring.pictures import DRAWN, is_worked_run, picture, short_alt
 from dslab.authoring.quotations import stale_quotations
-from dslab.commands.environment import say
+from dslab.commands.setup.environment import say
 from dslab.publishing.course import Lecture
 from dslab.publishing.notes import excerpts
 from dslab.publishing.plans import relabel
 from dslab.sim.proof import full_label
-from dslab.view.storyboard import FRAME_H, FRAME_W, PAD, sheet
+from dslab.view.still.storyboard import FRAME_H, FRAME_W, PAD, sheet
 
 
 @dataclass

@@ -14,13 +14,13 @@ from dslab.authoring.outline import notes_data
 from dslab.authoring.pictures import folded_text_form
 from dslab.authoring.schedule import topics_of
 from dslab.authoring.settings import read_settings
-from dslab.contents import contents_in
-from dslab.joiner import classic_script, join
+from dslab.common.contents import contents_in
+from dslab.common.joiner import classic_script, join
+from dslab.common.templating import template_environment
 from dslab.publishing.course import Course, Files, Lecture
 from dslab.publishing.notes.excerpts import abbreviations, dropped
 from dslab.publishing.notes.manuscript import flat
 from dslab.publishing.notes.references import Notes, notes_of
-from dslab.templating import template_environment
 from dslab.widgets import bundle, without
 
 HERE = Path(__file__).parent

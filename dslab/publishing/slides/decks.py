@@ -8,7 +8,7 @@ from html import escape
 from pathlib import Path
 from urllib.parse import quote
 
-from dslab.joiner import classic_script, join
+from dslab.common.joiner import classic_script, join
 from dslab.publishing.course import Course, Files, Lecture
 from dslab.publishing.notes import excerpts
 from dslab.publishing.slides.markup import Pieces, box

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from dslab import extras
+from dslab.common.terminal import command_line
 from dslab.sim import DslabError
-from dslab.terminal import command_line
 
 from . import jars
 from .runtime import Java, find_java

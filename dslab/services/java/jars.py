@@ -10,9 +10,9 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext  # no
 from pathlib import Path
 from typing import NamedTuple
 
-from dslab.caches import cache_path
-from dslab.outputs import replace_file
-from dslab.places import PACKAGE
+from dslab.common.caches import cache_path
+from dslab.common.outputs import replace_file
+from dslab.common.places import PACKAGE
 from dslab.sim import DslabError
 
 Advance = Callable[[int], object]  # is told of each piece that has arrived, in bytes

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dslab.memory import free_bytes
+from dslab.common.memory import free_bytes
 
 BROKER_BYTES = 300_000_000  # a broker takes about two thirds of this; the rest is for its clients
 

@@ -1,5 +1,5 @@
 """Real TLS between the course's own clients and servers."""
 
-from dslab.certificates import Authority, Identity
+from dslab.common.certificates import Authority, Identity
 
 __all__ = ["Authority", "Identity"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from cryptography import x509
 
-from dslab.certificates import Identity
+from dslab.common.certificates import Identity
 
 from .records import CLIENT_HELLO, HEADER, KEY_SHARE, SERVER_HELLO, pieces
 

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from joserfc.util import urlsafe_b64decode
 
-from dslab.limits import TOKEN_CHARACTERS
+from dslab.common.limits import TOKEN_CHARACTERS
 
 from .refusal import TokenRefused, quoted
 

@@ -11,7 +11,7 @@ from functools import partial
 
 import requests
 
-from dslab.certificates import Identity
+from dslab.common.certificates import Identity
 
 from . import wsgi
 from .client import connected

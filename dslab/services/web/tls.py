@@ -9,7 +9,7 @@ from datetime import UTC, date, datetime
 from functools import lru_cache
 from typing import Any
 
-from dslab.certificates import Authority, Identity
+from dslab.common.certificates import Authority, Identity
 
 from .messages import Reply, Request
 

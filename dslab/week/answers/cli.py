@@ -11,8 +11,8 @@ from dslab.authoring.cells import BuildError
 from dslab.authoring.folders import notebook_name
 from dslab.authoring.parts import parts_of, title_of
 from dslab.authoring.source import read_source
+from dslab.common.outputs import Output, OutputError, write_file
 from dslab.grading.reading.discovery import Found, find_hand_ins
-from dslab.outputs import Output, OutputError, write_file
 from dslab.sim.wording import count
 from dslab.week.answers.catalogue import catalogue_of
 from dslab.week.answers.judging import result_of

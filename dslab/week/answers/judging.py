@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 
 from dslab.authoring.worked import misconceptions
 from dslab.check.exercises.feedback import CheckFailed
-from dslab.first_answers import Answers, read_literal
+from dslab.common.first_answers import Answers, read_literal
 from dslab.problems import Choice, FalseLine, Problem, Value
 from dslab.problems.problem import Blank, quote
 from dslab.problems.reading import plain

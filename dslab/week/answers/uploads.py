@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from time import localtime
 from typing import NamedTuple
 
-from dslab.first_answers import Records, merged, records_in, stored
+from dslab.common.first_answers import Records, merged, records_in, stored
 from dslab.grading.reading.discovery import Found
 from dslab.grading.reading.hand_in_file import HandInError, json_of
 from dslab.grading.reading.submission_metadata import described

@@ -8,8 +8,8 @@ from html import escape
 from typing import Any, NamedTuple
 from urllib.parse import quote
 
-from dslab.contents import Exercise, Notebook, Part
-from dslab.host import COLAB_LINKS, current_host
+from dslab.common.contents import Exercise, Notebook, Part
+from dslab.common.host import COLAB_LINKS, current_host
 from dslab.sim.wording import count
 
 from .pieces import button, card, segments, words

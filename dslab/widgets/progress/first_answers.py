@@ -2,7 +2,7 @@
 
 A cell that runs again loses its output, so the answers are also kept in a file beside the notebooks, from which the
 line is written anew. Lines are only added to that file, so two kernels cannot overwrite each other's. On a new machine
-it is filled from the notebook. The format is in `dslab/first_answers.py`.
+it is filled from the notebook. The format is in `dslab/common/first_answers.py`.
 """
 
 from __future__ import annotations
@@ -13,11 +13,11 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from dslab.contents import COURSE_DATA, course_folder, read_data
-from dslab.first_answers import IN_NOTEBOOK, Answers, Records, merged, records_in, stored
-from dslab.host import has_extension, notebook_path
+from dslab.common.contents import COURSE_DATA, course_folder, read_data
+from dslab.common.first_answers import IN_NOTEBOOK, Answers, Records, merged, records_in, stored
+from dslab.common.host import has_extension, notebook_path
 
-from ..shell import notebook_shell, request_of_person
+from ..notebook.shell import notebook_shell, request_of_person
 
 FILE = ".dslab-first-answers"
 NOTICE = "Your first answer is saved in this notebook. It never affects your mark."

@@ -17,7 +17,7 @@ from datetime import date
 from functools import cache
 from pathlib import Path
 
-from dslab.contents import Exercise, Notebook
+from dslab.common.contents import Exercise, Notebook
 
 FILE = ".dslab-progress"
 _FAILED = "failed"

@@ -12,11 +12,11 @@ from typing import Any
 
 from IPython.display import display
 
-from dslab.contents import CELLS, Exercise, Notebook, course_folder, read_data, read_outline
+from dslab.common.contents import CELLS, Exercise, Notebook, course_folder, read_data, read_outline
+from dslab.common.terminal import command_line
 from dslab.sim import DslabError
-from dslab.terminal import command_line
 
-from ..shell import notebook_shell
+from ..notebook.shell import notebook_shell
 from .answers import last_run, normalized, saved_answer
 
 Groups = dict[str, list[str]]  # the texts of cells, by a heading

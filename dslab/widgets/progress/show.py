@@ -26,15 +26,15 @@ from dslab.check.exercises.advice import with_warning
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.exercises.stubs import NOT_CHECKED
 from dslab.check.grading_mode import is_grading, is_in_grader
-from dslab.contents import Exercise, Notebook, course_folder, read_contents, read_outline
-from dslab.host import cell_id, has_extension
+from dslab.common.contents import Exercise, Notebook, course_folder, read_contents, read_outline
+from dslab.common.host import cell_id, has_extension
+from dslab.common.terminal import command_line
 from dslab.sim import DslabError
 from dslab.sim.feedback import ADVICE, WARNING
-from dslab.terminal import command_line
 
-from ..error_cards import explain_errors
-from ..identity import compare_cells_by_value
-from ..shell import UNKNOWN_END, notebook_shell, request_of_person, watch_cells
+from ..notebook.error_cards import explain_errors
+from ..notebook.identity import compare_cells_by_value
+from ..notebook.shell import UNKNOWN_END, notebook_shell, request_of_person, watch_cells
 from .answers import (
     Run,
     cells_on_screen,

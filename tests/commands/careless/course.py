@@ -182,7 +182,8 @@ def link_subpackages(course):
     """
     (course.work / "dslab/widgets").mkdir(parents=True)
     for path in [*course.root.glob("dslab/*"), *course.root.glob("dslab/widgets/*")]:
-        if path.is_dir() and path.name not in ("widgets", "labextensions"):  # a site needs the extension
+        # A site needs the extension, and the package finds its course from the real path of common/.
+        if path.is_dir() and path.name not in ("widgets", "labextensions", "common"):
             path.symlink_to(path.rename(course.work / path.relative_to(course.root)))
 
 

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from dslab.commands.main import main
+from dslab.common.places import ROOT
 from dslab.exams.folder import Folder
-from dslab.places import ROOT
 from dslab.sandbox import confinement
 from dslab.sandbox.program_build import why_not_walled
 

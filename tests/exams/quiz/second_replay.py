@@ -9,9 +9,9 @@ import sys
 from types import ModuleType
 
 from dslab import ClientReply, Node, message
+from dslab.common.places import PACKAGE
 from dslab.lessons import whole_quorum
 from dslab.lessons.whole_raft import cluster as whole_raft
-from dslab.places import PACKAGE
 from dslab.programs.bodies import Speaker, as_body, as_message
 from dslab.programs.build import Source, build
 from dslab.protocols.kv_store import parse

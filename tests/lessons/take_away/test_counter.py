@@ -3,8 +3,8 @@
 import pytest
 
 from dslab.check.exercises.modules import imported_names
-from dslab.commands.course.selection.decision import select
 from dslab.grading.reading.cell_names import defined_names, import_statements
+from dslab.release.selection.decision import select
 from tests.lessons.take_away.programs import Lesson, press_ctrl_c, wait_until_listening
 
 pytestmark = pytest.mark.slow
@@ -92,7 +92,8 @@ def test_an_answer_that_cannot_be_taken_away_gets_a_sentence_and_no_file(tmp_pat
         "def serve(server_socket):\n    Lab()": "not to need `from dslab import Lab`",
         "import dslab\ndef serve(server_socket):\n    dslab.SharedCounter()": "not to need `import dslab`",
         "import mine\ndef serve(server_socket):\n    mine.serve(server_socket)": "plain Python in this notebook",
-        f"{LESSON.model}\nimport dslab.widgets.take_away as m\nm.current_host = lambda: 'site'": "needs a terminal",
+        f"{LESSON.model}\nimport dslab.widgets.notebook.take_away as m\n"
+        "m.current_host = lambda: 'site'": "needs a terminal",
     }
     printed = LESSON.run(tmp_path, *(cell for answer in cases for cell in (answer, LESSON.frame)))[1::2]
     for sentence, expected in zip(printed, cases.values(), strict=True):

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from dslab import outputs
-from dslab.widgets import take_away as module
+from dslab.common import outputs
+from dslab.widgets.notebook import take_away as module
 
 FOLDER = Path("my-programs/counter")
 FRAME = '"""\n$ python counter.py\n"""\nfrom answer import serve\n'

@@ -7,7 +7,7 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 import pytest
 from authlib.oauth2.rfc7636 import create_s256_code_challenge
 
-from dslab.certificates import Authority
+from dslab.common.certificates import Authority
 from dslab.services.oauth.logins import Logins
 from dslab.services.web import VisitError, Web
 

@@ -11,7 +11,7 @@ from oauthlib.oauth2 import InvalidGrantError
 from requests_oauthlib import OAuth2Session
 from werkzeug.serving import make_server
 
-from dslab.certificates import Authority
+from dslab.common.certificates import Authority
 from dslab.services.oauth.photos import PhotoAPI
 from dslab.services.oauth.server import AuthorizationServer
 

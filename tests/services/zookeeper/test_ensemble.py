@@ -16,7 +16,7 @@ from kazoo.exceptions import KazooException
 from kazoo.protocol.states import ZnodeStat
 from kazoo.security import make_digest_acl
 
-from dslab.places import PACKAGE
+from dslab.common.places import PACKAGE
 from dslab.services.zookeeper import ServiceError, standin, zookeeper
 from dslab.services.zookeeper.inspector import Inspector
 

@@ -1,7 +1,7 @@
 // Copies a student's first answers from the lines below the questions into the notebook's own metadata.
 //
 // A line alone would not do: running its cell clears it before the kernel can read it, and after a reload JupyterLab no longer
-// lets the kernel update it. announce.js sends the metadata with each request. The format is in dslab/first_answers.py.
+// lets the kernel update it. announce.js sends the metadata with each request. The format is in dslab/common/first_answers.py.
 import { outputsOf } from "./cells.js";
 import { withoutEditing } from "./saving.js";
 

@@ -31,7 +31,7 @@ export async function readOriginals({ serviceManager: { contents } }, panel) {
 
 /** @returns {Promise<Originals | undefined>} from Python, which also finds a course that the server does not show */
 export async function askForOriginals({ sessionContext }) {
-  const cells = python("dslab.widgets.originals", "read_originals");
+  const cells = python("dslab.widgets.notebook.originals", "read_originals");
   try {
     const { done } = sessionContext.session.kernel.requestExecute({ code: "", silent: true, stop_on_error: false, user_expressions: { cells } });
     const { content } = await Promise.race([done, new Promise((_, reject) => { setTimeout(reject, KERNEL_MS); })]);

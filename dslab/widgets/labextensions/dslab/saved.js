@@ -189,7 +189,7 @@ function prepare(panel, runCell) {
   };
 }
 
-/** Gives the kernel the names that a check, a folded cell or a saved widget's cell needs; see `dslab/widgets/needed.py`. */
+/** Gives the kernel the names that a check, a folded cell or a saved widget's cell needs; see `dslab/widgets/notebook/needed.py`. */
 function supply(notebook, cell, kernel) {
   const shown = outputsOf(cell.model), cells = notebook.model.cells, code = [];
   const isPython = (notebook.model.defaultKernelLanguage || "python") === "python";
@@ -199,7 +199,7 @@ function supply(notebook, cell, kernel) {
     if (model.type === "code") code.push([model.sharedModel.getSource(), model.trusted || model === cell.model]);
     if (model === cell.model) break;
   }
-  const ask = python("dslab.widgets.needed", "before", JSON.stringify(code));
+  const ask = python("dslab.widgets.notebook.needed", "before", JSON.stringify(code));
   kernel.requestExecute({ code: ask, silent: true, stop_on_error: false }).done.catch(() => {}); // the kernel was ended
 }
 

@@ -1,4 +1,4 @@
-// The run that a check has failed. widgets/check_lab.py describes it in `spec.failure`.
+// The run that a check has failed. widgets/checks/check_lab.py describes it in `spec.failure`.
 
 /** @import { Store } from "./context.js" */
 

@@ -1,0 +1,1 @@
+"""What several layers share. Nothing here knows a protocol, a lab or a mark."""

@@ -1,0 +1,224 @@
+"""A run as lanes or in up to six pictures, and one paragraph: what a notebook shows without a browser."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from html import escape
+from typing import Any, NamedTuple
+
+from dslab.sim import System
+from dslab.sim.properties import Violation
+from dslab.view.captions import Wording, wording
+from dslab.view.charts.drawing import valid_xml
+from dslab.view.charts.marks import note as note_mark
+from dslab.view.charts.marks import wrapped
+from dslab.view.description import describe
+from dslab.view.gloss import reply_types
+from dslab.view.interleaving import interleaving
+from dslab.view.keyframes import key_frames
+from dslab.view.lanes import Still, draw, lay_out, lay_out_disagreement
+from dslab.view.narrate import narrate
+from dslab.view.scene import NodeScene, Reading, Scene, scene_at, scenes_at
+from dslab.view.strip import strip
+from dslab.view.survey import survey
+from dslab.view.svg import DANGER, INK, INK2, LINE, PAPER, SANS, disc, n, rect, text
+from dslab.view.words import Said, broken_words, plain_text
+
+from .linemap import line_map
+from .picture import FRAME, cluster
+from .strippicture import strip_paragraph, strip_picture
+
+WIDTH, FRAME_W, FRAME_H, PAD, HEAD = 960, 306, 246, 14, 46
+LANES_WIDTH, LANES_WINDOW = 800, 640
+SINGLE_SCALE = 1.5
+
+
+class Storyboard(NamedTuple):
+    """The picture, and the paragraph that says the same."""
+
+    svg: str
+    text: str
+
+
+def storyboard(
+    reading: Reading, title: str | None = None, also: Sequence[int] = (), note: str = "", asking: bool = False,
+    beside: str | None = None, broken: Sequence[str] = (),
+    facts: dict[str, Any] | None = None, says: dict[int, Said] | None = None, system: System | None = None,
+    picture: str | None = None, violations: Sequence[tuple[int, Violation]] = (), is_observed: bool = False,
+    only: int | None = None,
+) -> Storyboard:
+    """Draws the key moments of a run.
+
+    Args:
+        reading: the trace, read.
+        title: a heading; the system's name and the seed if not given.
+        also: events that must be shown, such as violations.
+        note: a sentence to add, such as why the run stopped early.
+        asking: a prediction is open, so the last picture is its moment, and there are no reasons and no summary.
+        beside: a field to write beside every server.
+        broken: the titles of the properties that the run breaks.
+        facts, says: its survey and its narration, if the caller has them.
+        system: the one that ran, whose classes declare what stands under a server.
+        picture: "Lanes" draws lanes that end at the first violation, unless the run is too long for them.
+        violations: each with its event. A disagreement about one index is drawn as lanes, whatever the picture.
+        is_observed: the run has neither a seed nor a schedule.
+        only: an event whose frame takes the place of all key frames. The paragraph still tells the whole run.
+
+    Returns:
+        A Storyboard; equal traces give equal bytes.
+    """
+    verdict = broken_words(broken)
+    note = f"{verdict} {note}".strip()
+    if run := interleaving(reading):
+        steps = strip(run)
+        if asking:
+            steps["moments"] = [{**now, "says": [now["says"][0], ""]} for now in steps["moments"]]
+            steps["rows"] = [{**row, "should": None} for row in steps["rows"]]
+        shapes, height = strip_picture(steps, WIDTH, title, also)
+        paragraph = strip_paragraph(steps, also, note)
+        return Storyboard(_judged_sheet(WIDTH, height, paragraph, shapes, verdict), paragraph)
+    facts, says = facts or survey(reading), says or narrate(reading)
+    frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
+    *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
+    captions = [_caption(facts, says, event, scene) for event, scene in zip(frames, scenes, strict=True)]
+    if asking:
+        captions = [(fact, "") for fact, _ in captions]
+    paragraph = _paragraph(reading, is_observed, frames, captions, "" if asking else _ending(last, facts), note)
+    declared = wording(reading.trace, system)
+    heading = text(PAD + 4, 30, title or f"{reading.trace.system}, seed {reading.trace.seed}", 15, INK, 650)
+    heading += describe([f"Title: {title}" if title else ""])  # only this names the rule that a proof switches off
+    if lanes := _lanes(reading, declared, picture, () if asking else violations, beside):
+        steps_told = describe(lanes.text.replace(". At ", ".\nAt ").splitlines())
+        shapes = f'{steps_told}<g transform="translate(0 40)">{lanes.body}</g>'
+        svg = _judged_sheet(lanes.width, lanes.height + 48, paragraph, heading + shapes, verdict)
+        return Storyboard(svg, paragraph)
+    if only is not None:
+        frame = cluster(reading, scene_at(reading, only), only, reply_types(reading), "", beside, asking, declared)
+        heading += describe([f"The picture shows the run at {reading.events[only].time_us / 1e6:.3f} s."])
+        shapes, height = _single_frame(frame, note if asking else "")
+        return Storyboard(_judged_sheet(WIDTH, height, paragraph, heading + shapes, verdict), paragraph)
+    shapes, width, bottom = _key_frames(reading, frames, scenes, captions, declared, beside, asking)
+    line, height = line_map(reading, facts, frames, bottom, width)
+    return Storyboard(_judged_sheet(width, height, paragraph, heading + shapes + line, verdict), paragraph)
+
+
+def _lanes(reading: Reading, declared: Wording, picture: str | None, violations: Sequence[tuple[int, Violation]],
+           beside: str | None) -> Still | None:
+    """Draws the run as lanes; None if it is to be shown in key frames."""
+    trace, in_order = reading.trace, sorted(violations, key=lambda found: found[0])
+    for event, violation in in_order:
+        if disagreement := lay_out_disagreement(trace, declared, event, violation):
+            return draw(trace, declared, disagreement, violation, LANES_WINDOW, LANES_WIDTH)
+    if picture != "Lanes":
+        return None
+    last, first_violation = in_order[0] if in_order else (None, None)
+    layout = lay_out(reading, declared, last, beside)
+    return draw(trace, declared, layout, first_violation, LANES_WINDOW, LANES_WIDTH) if layout.stop is None else None
+
+
+def _key_frames(reading: Reading, frames: list[int], scenes: list[Scene], captions: list[Said], declared: Wording,
+                beside: str | None, asking: bool) -> tuple[str, float, float]:
+    """Draws the cluster at each of these events. Returns the shapes, their width and their lower edge."""
+    columns = max(1, min(len(frames), 2 if len(frames) == 4 else 3))
+    gap = (WIDTH - 2 * PAD - 3 * FRAME_W) / 2
+    width = 2 * PAD + columns * FRAME_W + (columns - 1) * gap
+    answers = reply_types(reading)
+    body: list[str] = []
+    for number, (event, scene, caption) in enumerate(zip(frames, scenes, captions, strict=True)):
+        x, y = PAD + (number % columns) * (FRAME_W + gap), HEAD + (number // columns) * (FRAME_H + 10)
+        time = reading.events[event].time_us
+        picture = cluster(reading, scene, event, answers, " ".join(caption), beside, asking, declared)
+        body += [f'<g transform="translate({n(x)} {n(y)})">', _heading(number + 1, time, caption),
+                 '<g transform="translate(0 74)">', picture, "</g></g>"]
+    return "".join(body), width, HEAD + -(-len(frames) // columns) * (FRAME_H + 10)
+
+
+def _single_frame(frame: str, question: str) -> tuple[str, float]:
+    """Enlarges one frame, and writes a question beside it. Returns the shapes and their lower edge."""
+    left = 3 * PAD + FRAME_W * SINGLE_SCALE
+    lines = wrapped(question, WIDTH - left - 2 * PAD, 17)
+    shapes = [text(left, HEAD + 24 * row, line, 17) for row, line in enumerate(lines, 2)]
+    shapes.append(f'<g transform="translate({PAD} {HEAD}) scale({SINGLE_SCALE})">{frame}</g>')
+    return "".join(shapes), HEAD + FRAME.bottom * SINGLE_SCALE + PAD
+
+
+def _judged_sheet(width: float, height: float, paragraph: str, body: str, verdict: str) -> str:
+    """A sheet with the verdict in its last lines."""
+    for line in wrapped(valid_xml(verdict), width - 2 * PAD, 14):  # bold is wider
+        body, height = body + note_mark(PAD + 4, height + 6, line, DANGER, bold=True, size=13), height + 20
+    return sheet(width, height, paragraph, body)
+
+
+def sheet(width: float, height: float, paragraph: str, body: str) -> str:
+    """Paints its own paper, so that it can be read on a dark page too."""
+    size = f'viewBox="0 0 {n(width)} {n(height)}" width="{n(width)}" height="{n(height)}"'
+    style = f'style="max-width:100%;height:auto" role="img" font-family="{SANS}"'
+    title = f"<title>{escape(paragraph, quote=False)}</title>"
+    paper = rect(0.5, 0.5, width - 1, height - 1, PAPER, LINE, rx=8)
+    return valid_xml(f'<svg xmlns="http://www.w3.org/2000/svg" {size} {style}>{title}{paper}{body}</svg>')
+
+
+def _heading(number: int, time_us: int, caption: Said) -> str:
+    headline, reason = caption
+    lines = [text(4, 54 + 14 * i, line, 11, INK2) for i, line in enumerate(_wrap(reason, 50)[:2])]
+    time = text(28, 16, f"{time_us / 1e6:.3f} s", 11, INK2)
+    told = describe([plain_text(f"At {time_us / 1e6:.3f} s: {headline}. {reason}")])
+    return "".join([disc(12, 12, number), time, text(4, 38, headline, 13, INK, 650), *lines, told])
+
+
+def _wrap(words: str, width: int) -> list[str]:
+    lines = [""]
+    for word in words.split(" "):
+        if lines[-1] and len(plain_text(f"{lines[-1]} {word}")) > width:
+            lines.append("")
+        lines[-1] = f"{lines[-1]} {word}".strip()
+    return lines
+
+
+def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Scene) -> Said:
+    if event in says:
+        return says[event]
+    leaders = scene.leaders()
+    if leaders:
+        committed = max((c["index"] for c in facts["commits"] if c["event"] <= event), default=0)
+        return _leads(leaders[0]), f"Just before the first fault, {_entries(committed)} committed."
+    earlier = [e for e in says if e <= event]
+    return says[earlier[-1]] if earlier else ("The run begins", "")
+
+
+def _leads(leader: NodeScene) -> str:
+    word = "epoch" if "epoch" in leader.fields else "term"
+    return f"{leader.id} is leader in {word} {{term:{leader.term}}}" if leader.term else f"{leader.id} is leader"
+
+
+def _paragraph(reading: Reading, is_observed: bool, frames: list[int], captions: list[Said], *more: str) -> str:
+    trace = reading.trace
+    clients = f" and {_count(len(trace.clients), 'client')}" if trace.clients else ""
+    kind = "computer" if "chat" in trace.shown_as[trace.servers[0]] else "server"
+    what = f"{trace.system}, {_count(len(reading.servers), kind)}{clients}"
+    run = f"{trace.until_us / 1e6:g} s"
+    if not is_observed:
+        run = f"seed {trace.seed}, {run}, {_count(len(trace.schedule), 'action')}"
+    sentences = [f"{what}, {run}."]
+    sentences += [f"{reading.events[event].time_us / 1e6:.3f} s: {plain_text(headline)}."
+                  for event, (headline, _) in zip(frames, captions, strict=True)]
+    return " ".join([*sentences, *filter(None, more)])
+
+
+def _ending(last: Scene, facts: dict[str, Any]) -> str:
+    if not facts["stations"] and not facts["commits"]:
+        return ""
+    leaders = last.leaders()
+    leads = plain_text(_leads(leaders[0])) if leaders else "there is no leader"
+    if facts["decisions"] and not facts["commits"]:  # it chooses values, and has no entries to commit
+        return f"At the end, {leads}."
+    committed = facts["commits"][-1]["index"] if facts["commits"] else 0
+    return f"At the end, {leads} and {_entries(committed)} committed."
+
+
+def _count(number: int, noun: str) -> str:
+    return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
+
+
+def _entries(number: int) -> str:
+    return "1 entry is" if number == 1 else f"{number or 'no'} entries are"

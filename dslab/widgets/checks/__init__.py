@@ -1,0 +1,1 @@
+"""Shows the result of an exercise's check in a notebook."""

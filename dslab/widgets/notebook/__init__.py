@@ -1,0 +1,1 @@
+"""Hooks into the running notebook: its cells, errors and magics."""
