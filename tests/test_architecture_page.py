@@ -16,7 +16,7 @@ from xml.etree import ElementTree
 
 import dslab
 from dslab.view.captions import fill_in
-from tests.test_layers import FOR_ALL, RULES
+from tests.test_layers import RULES
 
 ROOT = Path(__file__).resolve().parents[1]
 MANUAL = ROOT / "dslab/docs/using-the-library.md"
@@ -110,7 +110,7 @@ def test_the_run_in_the_map_prints_what_is_shown():
 
 
 def drawn_layers() -> list[tuple[str, list[str]]]:
-    """The name and the folders of each layer in the drawing, from the top."""
+    """The name and the folders of each layer in the drawing, from the top. The shared folders come last."""
     drawing = ElementTree.parse(ROOT / "dslab/docs/pictures/architecture.svg")
     return [
         (layer.find("*[@class='name']").text, [box.text.rstrip("/") for box in layer.findall("*[@class='folder']")])
@@ -124,12 +124,12 @@ def test_the_drawing_has_the_layers_of_the_table():
         if name.strip():
             layers.append((name.strip(), []))
         layers[-1][1].extend(re.findall(r"\w+", folders))
-    assert layers == drawn_layers()
+    assert [*layers, ("Shared", ["common", "extras"])] == drawn_layers()
 
 
 def test_allowed_imports_never_go_up_in_the_drawing():
-    depth = {folder: index for index, (_, folders) in enumerate(drawn_layers()) for folder in folders}
-    assert set(depth) == {file.parent.name for file in ROOT.glob("dslab/*/__init__.py")} - set(FOR_ALL)
+    depth = {folder: index for index, (_, folders) in enumerate(drawn_layers()[:-1]) for folder in folders}
+    assert set(depth) == {file.parent.name for file in ROOT.glob("dslab/*/__init__.py")} - {"common", "extras"}
     for folder in depth:
         assert [other for other in RULES[folder].ours & set(depth) if depth[other] < depth[folder]] == [], folder
 
