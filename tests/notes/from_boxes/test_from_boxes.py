@@ -8,13 +8,15 @@ from types import SimpleNamespace
 import pytest
 
 import dslab
+from tests.fixtures import paxos_cases, pbft_cases, raft_cases
 from tests.notes.from_boxes.runs import NODES, broken, random_case
 from tests.notes.test_notes import PARTS
 
 pytestmark = pytest.mark.slow
 
-CASES = {(name, case.name): case for name in NODES for case in vars(getattr(dslab, name).cases).values()
-         if isinstance(case, dslab.Case)}
+FIXTURES = {"paxos": paxos_cases, "pbft": pbft_cases, "raft": raft_cases}
+CASES = {(name, case.name): case for name in NODES for module in (getattr(dslab, name).cases, FIXTURES[name])
+         for case in vars(module).values() if isinstance(case, dslab.Case)}
 CASES |= {(name, f"without {label}"): run.case for name in NODES
           for label, run in getattr(dslab, name).theory.PROOF.without.items()}
 CASES["paxos", "two-halves"] = CASES["paxos", "two-halves"]._replace(progress=False)    # nobody reaches a majority
