@@ -107,8 +107,9 @@ def test_ipywidgets_finds_all_that_an_embedded_lab_needs(page):
 
 def test_present_branches_are_run_once_and_at_most_24_others_are_kept(page, monkeypatch):
     ran, simulate = [], runs.simulate_until_flood
-    monkeypatch.setattr(runs, "simulate_until_flood",
-                        lambda *given, **named: ran.append(1) or simulate(*given, **named))
+    monkeypatch.setattr(
+        runs, "simulate_until_flood", lambda *given, **named: ran.append(1) or simulate(*given, **named)
+    )
     for number in range(2, 32):
         page.what_if(number)
     assert len(ran) == 30

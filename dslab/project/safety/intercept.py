@@ -85,8 +85,9 @@ class Interceptor:
         self.now = sim.now_us // 1000
         if len(self._recorder.messages) == len(self._sent):
             return False
-        fresh = self._recorder.select_messages("source", "target", "body", "sent_event", "sent_us",
-                                               start=len(self._sent))
+        fresh = self._recorder.select_messages(
+            "source", "target", "body", "sent_event", "sent_us", start=len(self._sent)
+        )
         for source, target, m, event, sent_us in list(fresh):
             is_answer = target in CUSTOMERS and bool(getattr(m, "ok", False))
             sent = Sent(len(self._sent), source, target, type(m), self._call_of(event, target), is_answer)

@@ -22,8 +22,12 @@ class Transactions(SoleTeller):
             return turning(said, "decides", state, sender or me, major=not sender, why=not sender)
         if "state" in changed:
             saves_first = any(m.type == "Prepared" for m in self.facts.sent_once_saved(event))
-            said = say(f"{me} is {state}", "It saves this first, and then tells the transaction manager."
-                       if saves_first else self.facts.sends(event, me) or "")
+            said = say(
+                f"{me} is {state}",
+                "It saves this first, and then tells the transaction manager."
+                if saves_first
+                else self.facts.sends(event, me) or "",
+            )
             return turning(said, "prepares", me)
         return tell_plainly(self.facts, event, node, values=False)
 
