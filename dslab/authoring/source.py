@@ -17,9 +17,9 @@ from dslab.authoring.build_titles import with_build_title
 from dslab.authoring.cells import BuildError, Source, SourceCell, raise_together, short_name
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import LESSON, OPENING, folder_of, is_workshop, notebook_name
+from dslab.authoring.lint.leaked_secrets import OFF, refuse_deleted_header, refuse_ignored_headers, refuse_near_headers
 from dslab.authoring.lint.omissions import without_dead_links, without_unneeded_cells
 from dslab.authoring.lint.rules import check_header, mistakes_in
-from dslab.authoring.lint.slips import OFF, refuse_deleted_header, refuse_ignored_headers, refuse_near_headers
 from dslab.authoring.sections import assemble, match_folders
 from dslab.authoring.settings import read_text
 from dslab.authoring.signposts import resolve_signposts

@@ -12,7 +12,7 @@ from dslab.sim.properties import RESERVED, Judged, named_apart, not_recorded, se
 from dslab.sim.records import records_of
 
 from .clock import ClockedWorld, Tick, moments, needs_an_event
-from .liveness.calm import Calm
+from .liveness.end_of_faults import Calm
 
 HELD, VIOLATED, NOT_YET, REACHED, NOT_EVALUABLE = "held", "violated", "not yet", "reached", "not evaluable"
 AFTER_FAULTS = "after faults"

@@ -9,7 +9,7 @@ from dslab.sim.records import records_of
 from dslab.sim.schedule import Action, call, check_schedule, to_us
 from dslab.sim.wording import count, listed
 
-from .liveness.calm import LASTING, repairs
+from .liveness.end_of_faults import LASTING, repairs
 
 REPAIRS = frozenset({*LASTING, "restart", "turn_loyal"})
 

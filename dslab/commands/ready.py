@@ -9,7 +9,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from dslab.common.host import current_host, current_request, has_extension
+from dslab.common.notebook_host import current_host, current_request, has_extension
 from dslab.common.places import ROOT
 from dslab.common.terminal import command_line
 

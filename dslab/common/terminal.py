@@ -10,7 +10,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from dslab.common.host import current_request
+from dslab.common.notebook_host import current_request
 from dslab.common.places import ROOT
 
 _OLDEST_MINOR = 11

@@ -16,7 +16,7 @@ from fnmatch import fnmatchcase
 from functools import cache, lru_cache
 from pathlib import PurePath, PureWindowsPath
 
-from dslab.common.host import notebook_path
+from dslab.common.notebook_host import notebook_path
 
 from .spoilers import BUILDS, IN_SECTIONS, IN_WORKSHOPS
 

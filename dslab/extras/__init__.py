@@ -104,7 +104,7 @@ def _install(name: str) -> str:
     """
     import subprocess
 
-    from dslab.common.children import start_module
+    from dslab.common.child_processes import start_module
 
     extra = EXTRAS[name]
     doing = f"Installing {extra.title} (about {extra.megabytes} MB). This happens only once."

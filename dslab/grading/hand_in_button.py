@@ -7,7 +7,7 @@ from pathlib import Path
 
 from IPython.display import display
 
-from dslab.common.children import end_with_input
+from dslab.common.child_processes import end_with_input
 from dslab.grading.running import worker
 from dslab.grading.self_grade import CAN_FORK, OwnNotebook
 

@@ -19,7 +19,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from dslab.common.children import connect_module, die_with_parent, start_module, watch_parent
+from dslab.common.child_processes import connect_module, die_with_parent, start_module, watch_parent
 from dslab.sim import DslabError
 
 from .codec import block, dumps, receive_block

@@ -19,7 +19,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from dslab.common.children import watch_parent
+from dslab.common.child_processes import watch_parent
 from dslab.sim.topology import covers
 
 from .codec import LENGTH, block, dumps

@@ -17,7 +17,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from dslab.common.children import connect_module
+from dslab.common.child_processes import connect_module
 from dslab.sim import DslabError
 from dslab.sim import errors as sim_errors
 

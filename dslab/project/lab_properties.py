@@ -7,7 +7,7 @@ from functools import lru_cache
 from itertools import pairwise, product
 
 from dslab.check.exercises.printed import captured
-from dslab.check.liveness.calm import repairs
+from dslab.check.liveness.end_of_faults import repairs
 from dslab.project.briefs import READ
 from dslab.project.faults import CLIENTS, SERVERS, STALE_MS, Action, Fault
 from dslab.project.guarantees import AVAILABLE, FAILOVER_MS, GUARANTEES, Broken, broken_in, served, silences

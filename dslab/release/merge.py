@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from dslab.common.renamed_answers import with_new_names
+from dslab.release.answer_helpers import clashing_helpers, defined_by, import_notes, missing_helpers
 from dslab.release.cells import (
     Cell,
     Notebook,
@@ -27,7 +28,6 @@ from dslab.release.cells import (
 from dslab.release.files import Files
 from dslab.release.given import Given
 from dslab.release.gone_imports import Package
-from dslab.release.helpers import clashing_helpers, defined_by, import_notes, missing_helpers
 from dslab.release.parked import heading_for, origin_of, park, part_title, restore
 
 Place = tuple[str, int]  # a new notebook and the index of a cell in it; -1 is above the first

@@ -24,7 +24,7 @@ from pathlib import Path
 from time import monotonic  # by name: the simulator forbids the module's clocks in a handler
 from typing import NamedTuple, NoReturn
 
-from dslab.common.children import die_with_parent
+from dslab.common.child_processes import die_with_parent
 from dslab.common.limits import COMPILER_MEMORY, MB, PROGRAM_MEMORY
 from dslab.common.system_calls import O_PATH
 from dslab.sandbox import c_library, confinement, landlock, privileges

@@ -20,7 +20,7 @@ from typing import IO, Any
 
 from dslab import extras
 from dslab.check.grading_mode import is_grading
-from dslab.common.children import connect_module
+from dslab.common.child_processes import connect_module
 from dslab.sim import DslabError
 
 from .java.installed import PRODUCTS, NotInstalledError, how_to_fetch, provide_java, why_not

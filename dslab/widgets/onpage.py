@@ -11,7 +11,7 @@ import ipywidgets
 import traitlets
 from IPython.core.interactiveshell import InteractiveShell
 
-from dslab.common.host import cell_id
+from dslab.common.notebook_host import cell_id
 
 from .bundle import loader, mount_program, packed_style
 

@@ -15,7 +15,7 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-from dslab.common.host import current_host, current_request, has_extension
+from dslab.common.notebook_host import current_host, current_request, has_extension
 
 PNG = "image/png"
 SVG = "image/svg+xml"

@@ -15,7 +15,7 @@ from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.release import student_version
 from dslab.grading.running.merge import merge
-from dslab.release.helpers import defined_by, missing_helpers
+from dslab.release.answer_helpers import defined_by, missing_helpers
 from dslab.widgets.progress.answers import last_run
 
 SOURCE = '''\

@@ -3,7 +3,7 @@
 import pytest
 
 from dslab import Case, Trace, at, raft, simulate, transfer
-from dslab.check.liveness.rest import Rest
+from dslab.check.liveness.quiescence import Rest
 from dslab.check.missed_faults import missed_faults
 from dslab.sim import Simulation
 

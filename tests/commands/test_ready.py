@@ -6,7 +6,7 @@ import pytest
 
 from dslab import ready
 from dslab.commands import ready as module
-from dslab.common import host
+from dslab.common import notebook_host as host
 
 
 def test_says_that_all_is_here(capsys):

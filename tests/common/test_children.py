@@ -1,4 +1,4 @@
-"""A helper process ends with its parent, and only `dslab.common.children` knows how."""
+"""A helper process ends with its parent, and only `dslab.common.child_processes` knows how."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ import sys
 import psutil
 import pytest
 
-from dslab.common.children import connect_module, start_module
+from dslab.common.child_processes import connect_module, start_module
 from dslab.common.places import PACKAGE, ROOT
 
 unix = pytest.mark.skipif(os.name != "posix", reason="needs Unix")
 
 PARENT = """
 import os, subprocess, sys
-from dslab.common.children import start_module
+from dslab.common.child_processes import start_module
 child = start_module("helper", os.getpid(), stdin=subprocess.PIPE)
 sys.stdin.read()
 """
@@ -34,7 +34,7 @@ def helper(tmp_path):
     """Writes the module `helper`, and gives the environment in which it is found."""
     def write(text):
         (tmp_path / "helper.py").write_text(
-            "import os, socket, sys, threading\nfrom dslab.common.children import *\n"
+            "import os, socket, sys, threading\nfrom dslab.common.child_processes import *\n"
             f"def ready(): print(os.getpid(), flush=True)\n{text}\n")
         return os.environ | {"PYTHONPATH": str(tmp_path)}
     return write
@@ -100,4 +100,4 @@ MECHANISMS = {  # a pattern: the other files that may have it, and why
 def test_no_other_file_has_a_mechanism_of_its_own(pattern):
     found = {file.relative_to(PACKAGE).as_posix() for file in PACKAGE.rglob("*.py")
              if re.search(pattern, file.read_text("utf-8"))}
-    assert found == {"common/children.py", *MECHANISMS[pattern]}
+    assert found == {"common/child_processes.py", *MECHANISMS[pattern]}

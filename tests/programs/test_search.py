@@ -5,7 +5,7 @@ import sys
 import pytest
 
 from dslab import check_trace, find_failure, simulate
-from dslab.check.liveness.calm import repairs
+from dslab.check.liveness.end_of_faults import repairs
 from dslab.check.random_faults import ALL_KINDS
 from dslab.programs import cluster, why_not_virtual
 from dslab.programs.bodies import SERVICES

@@ -8,7 +8,7 @@ import pytest
 from nbformat.v4 import new_code_cell, new_notebook, new_output
 from PIL import Image, ImageColor
 
-from dslab.common import host
+from dslab.common import notebook_host as host
 from dslab.widgets.png import PNG, SVG, prefer_png
 from dslab.widgets.saved import saved
 

@@ -13,8 +13,8 @@ from IPython.core.inputtransformer2 import TransformerManager
 
 from dslab.authoring.cells import Mistake, Source, SourceCell, short_name
 from dslab.authoring.folding import fold_mistake
+from dslab.authoring.lint.leaked_secrets import OFF, exposed_secrets
 from dslab.authoring.lint.names import breaches
-from dslab.authoring.lint.slips import OFF, exposed_secrets
 from dslab.authoring.targets import check_targets
 from dslab.grading.reading import regions
 from dslab.grading.reading.cell_names import defined_names

@@ -23,7 +23,7 @@ from ..grading_mode import is_grading, is_hidden_check
 from ..invariants import NOT_EVALUABLE, VIOLATED, Verdict, first_violation, verdicts_on
 from ..liveness.expected_replies import in_check
 from ..liveness.progress import settled, unanswered
-from ..liveness.rest import Rest
+from ..liveness.quiescence import Rest
 from ..random_faults import KINDS, random_schedule, read_kinds
 from ..shrink import Minimiser, Spent
 from .calls import try_calls

@@ -20,7 +20,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from dslab.check.grading_mode import is_grading
-from dslab.common.host import notebook_path
+from dslab.common.notebook_host import notebook_path
 
 REQUIRED = "# dslab: replies required"
 OPTIONAL = "# dslab: replies optional"

@@ -11,7 +11,7 @@ from dslab.sim.case import Case
 from dslab.sim.trace import status_in
 from dslab.sim.wording import listed
 
-from .calm import repairs
+from .end_of_faults import repairs
 
 TITLE = "Requests are answered"
 SENTENCE = "While enough servers are running and can reach each other, every request receives a reply."

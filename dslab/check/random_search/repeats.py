@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dslab.check.liveness.calm import Calm
+from dslab.check.liveness.end_of_faults import Calm
 from dslab.sim import System, Trace
 from dslab.sim.case import Case
 from dslab.sim.records import records_of

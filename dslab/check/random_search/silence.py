@@ -6,8 +6,8 @@ import re
 
 from dslab.check.failure import Failure
 from dslab.check.invariants import title_of
-from dslab.check.liveness.calm import Calm
 from dslab.check.liveness.control_run import Request, find_silence, find_unanswered, open_requests, silent_run
+from dslab.check.liveness.end_of_faults import Calm
 from dslab.check.liveness.expected_replies import are_replies_required
 from dslab.check.liveness.progress import calmed
 from dslab.sim import System, Trace

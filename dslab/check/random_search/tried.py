@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from dslab.check.liveness.calm import _link_arguments
+from dslab.check.liveness.end_of_faults import _link_arguments
 from dslab.check.shrink import has_reboot
 from dslab.sim import System, Trace
 from dslab.sim.network import latency_range_us

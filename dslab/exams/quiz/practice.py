@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 import anywidget
 import traitlets
 
-from dslab.common.host import colab_notebook, current_host, notebook_path
+from dslab.common.notebook_host import colab_notebook, current_host, notebook_path
 from dslab.exams import pages
 from dslab.sim.wording import count
 from dslab.widgets.bundle import STATIC

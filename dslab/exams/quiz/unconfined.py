@@ -22,7 +22,7 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from dslab.check.exercises.tripwire import Tripwire
-from dslab.common.children import end_with_input, start_module
+from dslab.common.child_processes import end_with_input, start_module
 from dslab.common.limits import ANSWER_SECONDS
 from dslab.exams.quiz.hand_ins import SERVERS, Code
 from dslab.exams.quiz.questions import Drawn, draw_questions

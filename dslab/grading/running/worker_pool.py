@@ -23,7 +23,7 @@ from contextlib import suppress
 from queue import Empty, SimpleQueue
 from typing import Any, NoReturn
 
-from dslab.common.children import connect_module
+from dslab.common.child_processes import connect_module
 
 GRACE = 10  # seconds to put things away before a process is killed
 IDLE = 60.0  # seconds without a call after which a process ends itself

@@ -20,7 +20,7 @@ from typing import Any
 
 import psutil
 
-from dslab.common.children import end_with_input, start_module
+from dslab.common.child_processes import end_with_input, start_module
 from dslab.common.limits import ANSWER_MEMORY, ANSWER_SECONDS
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.grading.student_process.process_size import resident_bytes

@@ -56,7 +56,7 @@ def run_grpc(interface: str, server: type, client: Callable[[Any], object]) -> N
 def _output_of_session(folder: str) -> str:
     import subprocess  # a Python in a browser lacks it, but can run the rest of the part
 
-    from dslab.common.children import start_module
+    from dslab.common.child_processes import start_module
 
     theirs, ours = os.pipe()        # the helper ends when this pipe closes
     try:

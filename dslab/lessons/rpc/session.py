@@ -17,7 +17,7 @@ from contextlib import chdir, redirect_stdout
 from pathlib import Path
 from typing import Any
 
-from dslab.common.children import end_with_input
+from dslab.common.child_processes import end_with_input
 
 from .running import JOB, OUTCOME, PROTO
 

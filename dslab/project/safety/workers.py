@@ -13,7 +13,7 @@ from subprocess import DEVNULL, PIPE, Popen
 
 from dslab.check.exercises.printed import captured
 from dslab.check.random_search.display import PAUSE_S, progress_line
-from dslab.common.children import start_module
+from dslab.common.child_processes import start_module
 from dslab.common.limits import MB, SAFETY_PROGRAM_SECONDS, SAFETY_RUN_SECONDS, SEARCH_SECONDS
 from dslab.common.memory import free_bytes
 from dslab.project.guarantees import MAJORITY

@@ -16,7 +16,7 @@ from dslab.common.terminal import command_line
 from dslab.release.cells import has_name, is_answered, key, parse, to_bytes
 from dslab.release.files import COURSE_FILE, SOURCES, CourseError, Files, is_local, omitted_in, read
 from dslab.release.front_page import README, has_own_readme
-from dslab.release.selection import hand_ins, signatures
+from dslab.release.selection import hand_ins, private_kinds
 from dslab.release.selection.named import named_files, paths_in_hints, paths_in_page
 from dslab.release.selection.secret_text import Secrets, secrets_in
 from dslab.release.selection.unpacking import UnreadableError, members_of
@@ -116,11 +116,11 @@ def why_held(data: bytes, secrets: Secrets, *, is_public: bool = False) -> str:
     """Say why students must not get this content, or return "". `is_public` overrules all that is in doubt."""
     try:
         for name, text in members_of(data):
-            reason = signatures.kind_of_output(text)
+            reason = private_kinds.kind_of_output(text)
             if not reason and not is_public:
                 found = secrets.shingles_in(text)
-                by_name = next(filter(None, map(signatures.kind_by_name, name.split("/"))), "")
-                reason = by_name or signatures.likely_kind(text) or secrets.quoted(found) or secrets.copied(found)
+                by_name = next(filter(None, map(private_kinds.kind_by_name, name.split("/"))), "")
+                reason = by_name or private_kinds.likely_kind(text) or secrets.quoted(found) or secrets.copied(found)
             if reason:
                 return f"{reason} ({name} in the archive)" if name else reason
     except UnreadableError as error:
@@ -189,7 +189,7 @@ class _Selector:
 
     def _collect_folder(self, name: str, folder: Path, reason: str) -> None:
         entries = {path.name for path in folder.iterdir()}
-        kind = self._note_outputs(folder) or signatures.kind_of_folder(entries)
+        kind = self._note_outputs(folder) or private_kinds.kind_of_folder(entries)
         is_package = name.startswith("dslab/") and "__init__.py" in entries
         if not is_package and not _COURSE_FOLDERS.fullmatch(name):
             reason = reason or kind
@@ -198,12 +198,12 @@ class _Selector:
             return
         for entry in sorted(entries):
             if not entry.startswith(".") and not is_local(entry):
-                self.collect(f"{name}/{entry}", folder / entry, reason or signatures.kind_by_name(entry, entries))
+                self.collect(f"{name}/{entry}", folder / entry, reason or private_kinds.kind_by_name(entry, entries))
 
     def _note_outputs(self, folder: Path) -> str:
         """Remember what dslab wrote into a folder, to know its copies. Return what the folder is for, or ""."""
         for receipt in filter(Path.is_file, folder.glob(".?*.dslab")):
-            self.written |= dict.fromkeys(receipt.read_text("ascii", "replace").split(), signatures.MARKS)
+            self.written |= dict.fromkeys(receipt.read_text("ascii", "replace").split(), private_kinds.MARKS)
         record = record_of(folder)
         if not record or not any((folder / name).exists() for name in record.files):
             return ""
@@ -212,7 +212,7 @@ class _Selector:
             if record.kind not in _WITH_COPIES:
                 self.written |= dict.fromkeys(digests, kind)
             elif name in ("notes.pdf", "index.html", "cluster.html", "playground.html"):
-                self.written |= dict.fromkeys(digests, signatures.SITE)
+                self.written |= dict.fromkeys(digests, private_kinds.SITE)
         return kind
 
     def _why_not_followed(self, link: Path) -> str:
@@ -222,7 +222,7 @@ class _Selector:
         if target.is_relative_to((self.notebooks / "source").resolve()):
             return "a link to a source file"
         self._note_outputs(target.parent)
-        return signatures.kind_by_name(target.name)
+        return private_kinds.kind_by_name(target.name)
 
     def decide(self) -> Selection:
         """Judge all that was collected. The package's code comes first, since a handout may quote it."""
@@ -232,7 +232,7 @@ class _Selector:
                 continue
             if self._is_built(name, data) or _COURSE_FILES.fullmatch(name):
                 self._check_course_file(name, data)
-            elif _is_module(name, data) and not (signatures.kind_of_output(data) or signatures.likely_kind(data)):
+            elif _is_module(name, data) and not (private_kinds.kind_of_output(data) or private_kinds.likely_kind(data)):
                 secrets.in_package |= (found := secrets.shingles_in(data))
                 self._refuse(name, secrets.copied(found, solutions=False))
                 if name not in self.package:
@@ -307,7 +307,7 @@ class _Selector:
     def _hold_files_of_hand_ins(self) -> None:
         """Hold back what came with a hand-in, unless one of the course's notebooks uses it."""
         held, files = self.selection.held, self.candidates
-        notebooks = {name: files[name] for name in files if held.get(name) == signatures.HAND_IN}
+        notebooks = {name: files[name] for name in files if held.get(name) == private_kinds.HAND_IN}
         others = {name: files[name] for name in self.selection.own if name not in self.public}
         if found := hand_ins.files_of(notebooks, others):
             for name in self.built & files.keys():

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from dslab.release.files import names_below
-from dslab.release.selection.signatures import kind_by_name
+from dslab.release.selection.private_kinds import kind_by_name
 from dslab.release.selection.unpacking import readings_of, words_in
 
 Shingles = set[tuple[bytes, ...]]

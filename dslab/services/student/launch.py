@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 
 import cloudpickle
 
-from dslab.common.children import start_module
+from dslab.common.child_processes import start_module
 from dslab.services.limits import allow_open_files
 from dslab.sim import DslabError
 

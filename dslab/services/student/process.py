@@ -23,7 +23,7 @@ from concurrent.futures import Future
 from typing import Any, NamedTuple, NoReturn
 
 from dslab.check.exercises.attribute_advice import MAX_ADVICE, attribute_advice
-from dslab.common.children import end_with_input
+from dslab.common.child_processes import end_with_input
 
 HOST = "127.0.0.1"
 BACKLOG = 512

@@ -22,7 +22,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from dslab import extras
 from dslab.common.certificates import Authority
-from dslab.common.children import connect_module, start_module
+from dslab.common.child_processes import connect_module, start_module
 from dslab.common.memory import why_no_room
 from dslab.services import confined, idle
 from dslab.services.confined import MachineError

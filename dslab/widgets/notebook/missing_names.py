@@ -7,7 +7,7 @@ from types import FunctionType, TracebackType
 from typing import Any
 
 from dslab.common.contents import CELLS, course_folder, read_data, read_outline
-from dslab.common.host import cell_id
+from dslab.common.notebook_host import cell_id
 
 from .error_cards import explain_errors
 from .needed import Cell

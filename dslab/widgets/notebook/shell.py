@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 from dslab.check.grading_mode import is_grading
-from dslab.common.host import current_request
+from dslab.common.notebook_host import current_request
 
 UNKNOWN_END = "?"       # of a cell that ran before `watch_cells`, and may have failed
 cell_errors: dict[tuple[int, str], str] = {}    # what has stopped a cell, by its place and text in the history

@@ -16,7 +16,7 @@ from typing import Any
 
 from dslab.common.contents import CELLS, read_data
 from dslab.common.disk_space import why_no_room
-from dslab.common.host import current_host
+from dslab.common.notebook_host import current_host
 from dslab.common.outputs import EditedFileError, OutputError, UnknownFileError, write_file
 from dslab.common.terminal import terminal_commands
 from dslab.widgets.definitions import Statement, _needed, _statements

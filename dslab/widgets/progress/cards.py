@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from dslab.common.contents import Exercise, Notebook, Part
-from dslab.common.host import COLAB_LINKS, current_host
+from dslab.common.notebook_host import COLAB_LINKS, current_host
 from dslab.sim.wording import count
 
 from .pieces import button, card, segments, words

@@ -42,7 +42,7 @@ from dslab.check.exercises.modules import (
 from dslab.check.exercises.own_work import BUILDS
 from dslab.check.grading_mode import BEING_BUILT
 from dslab.common.contents import Exercise, Notebook, course_folder, read_outline
-from dslab.common.host import cell_id, current_request
+from dslab.common.notebook_host import cell_id, current_request
 from dslab.sim.bytecode import is_own, reached_from
 from dslab.sim.identity import parse_by_value
 from dslab.sim.wording import listed

@@ -15,7 +15,7 @@ from typing import Any
 
 from dslab.common.contents import COURSE_DATA, course_folder, read_data
 from dslab.common.first_answers import IN_NOTEBOOK, Answers, Records, merged, records_in, stored
-from dslab.common.host import has_extension, notebook_path
+from dslab.common.notebook_host import has_extension, notebook_path
 
 from ..notebook.shell import notebook_shell, request_of_person
 

@@ -14,8 +14,8 @@ from zipfile import ZipFile, ZipInfo
 
 import traitlets
 
-from dslab.common.children import start_module
-from dslab.common.host import colab_notebook, current_host, deliver_file, notebook_path
+from dslab.common.child_processes import start_module
+from dslab.common.notebook_host import colab_notebook, current_host, deliver_file, notebook_path
 from dslab.sim import DslabError
 
 from ..bundle import program, with_imports

@@ -27,7 +27,7 @@ from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.exercises.stubs import NOT_CHECKED
 from dslab.check.grading_mode import is_grading, is_in_grader
 from dslab.common.contents import Exercise, Notebook, course_folder, read_contents, read_outline
-from dslab.common.host import cell_id, has_extension
+from dslab.common.notebook_host import cell_id, has_extension
 from dslab.common.terminal import command_line
 from dslab.sim import DslabError
 from dslab.sim.feedback import ADVICE, WARNING

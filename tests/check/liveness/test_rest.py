@@ -4,7 +4,7 @@ import pytest
 
 from dslab.check.exercises.answers import verify
 from dslab.check.exercises.feedback import CheckFailed
-from dslab.check.liveness.rest import Rest
+from dslab.check.liveness.quiescence import Rest
 from dslab.sim import ClientReply, Node, System
 from dslab.sim.case import Case, at
 from dslab.sim.simulation import Simulation

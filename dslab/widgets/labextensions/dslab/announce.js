@@ -1,4 +1,4 @@
-// Marks each request to run code, so that `has_extension` in dslab/common/host.py knows which buttons the student has.
+// Marks each request to run code, so that `has_extension` in dslab/common/notebook_host.py knows which buttons the student has.
 // A mark on the request outlives a restart of the kernel, and says nothing about another editor on the same kernel.
 import { about, isCheck, sourceOf } from "./exercises.js";
 import { IN_NOTEBOOK } from "./first_answers.js";
