@@ -512,7 +512,7 @@ def small_course(tmp_path):
     for name in ("README.md", "LICENSE"):
         shutil.copy(ROOT / name, root)
     metadata = (ROOT / "pyproject.toml").read_text("utf-8")
-    packages = r"^dependencies = \[.*?^\]|^\[project\.optional-dependencies\].*?(?=^\[)"
+    packages = r"^dependencies = \[\n.*?^\]|^\[project\.optional-dependencies\].*?(?=^\[)"
     metadata, cut = re.subn(packages, "", metadata, flags=re.DOTALL | re.MULTILINE)
     assert cut == 2
     (root / "pyproject.toml").write_text(metadata, "utf-8")
