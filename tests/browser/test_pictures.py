@@ -123,7 +123,7 @@ def test_the_timestamps_of_the_party_are_whole(page: Page, width: int) -> None:
 def test_no_entry_of_a_log_is_covered_or_cut(page: Page) -> None:
     open_at(page, raft.cluster(5), [at(400, "request", command="x=1"), at(500, "request", command="x=2")], 900)
     assert page.evaluate(COVERED) == [False] * 10
-    lab = show_without(PROOF, "A8")
+    lab = show_without(PROOF, "R17")
     lab.seek(338)
     draw(page, lab, 935, 470)
     page.wait_for_function(f"({COVERED})().join() === 'false,false,false,false'")

@@ -10,7 +10,7 @@ from .accessibility import axe_violations
 from .assertions import expect
 from .proof_sheets import CRAMPED, HEIGHT, WIDTH, find_misfits, pictures
 
-PAXOS = 'from dslab import paxos, show_without\nshow_without(paxos.theory.PROOF, "A3")'
+PAXOS = 'from dslab import paxos, show_without\nshow_without(paxos.theory.PROOF, "R5")'
 OWN = '''from IPython.display import HTML
 from dslab import show_without
 from dslab.sim.proof import Proof, Shown

@@ -87,8 +87,9 @@ def test_a_pause_gives_two_leaders_although_every_message_is_on_time():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("proof", [PROOF, dslab.paxos.theory.PROOF, dslab.raft.machine_theory.PROOF,
-                                   dslab.pbft.theory.PROOF], ids=["2.1", "2.2", "2.3", "2.5"])
+@pytest.mark.parametrize(("proof", "label"), [(PROOF, "R4"), (dslab.paxos.theory.PROOF, "R5"),
+                                              (dslab.raft.machine_theory.PROOF, "R19"),
+                                              (dslab.pbft.theory.PROOF, "R9")], ids=["2.1", "2.2", "2.3", "2.5"])
 @pytest.mark.parametrize("keep", [False, True])
-def test_a_run_with_watched_servers_can_be_copied_as_code(proof, keep):
-    exec(dslab.show_without(proof, "A3", keep=keep).code(), {})
+def test_a_run_with_watched_servers_can_be_copied_as_code(proof, label, keep):
+    exec(dslab.show_without(proof, label, keep=keep).code(), {})
