@@ -1,4 +1,7 @@
-"""Measures the memory of an answer's process, for systems that can't limit it."""
+"""Measures the memory of an answer's process, for systems that can't limit it.
+
+A limit that rests on these samples is approximate: it misses brief peaks, and memory that is compressed or swapped out.
+"""
 
 
 def resident_bytes(pid: int) -> int:

@@ -1,4 +1,8 @@
-"""The checks of the three locks: runs a student's function as several clients of a real ensemble."""
+"""The checks of the three locks: runs a student's function as several clients of a real ensemble.
+
+Two faults are not tested: the checks never deliberately let a `create` take effect late, and never deliberately serve a
+read from a replica that is out of date.
+"""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 A hash looks random whatever went into it, so values alone tell little. We therefore repeat a login with all that an
 attacker could know held fixed: the clock, the module `random` and the answer's global variables. In place of the
 operating system's random bytes it gets ours, of which we flip one bit at a time. A value that differs even without a
-flip has a source that we don't know, and only its variety counts.
+flip has a source that we don't know, and only its variety counts, so a hash of something guessable can then pass.
 """
 
 from __future__ import annotations
