@@ -84,7 +84,10 @@ class Cluster:
         return bool(self.majority)
 
     def partition(self, groups: Sequence[Sequence[str]], clients: Sequence[str] = ()) -> None:
-        """Split the network, as `Wires.partition` does. The groups may also name these clients."""
+        """Splits the network into `groups` until `heal`, in place of any earlier partition.
+
+        Unlisted members form one more group. The groups may also name the `clients`; unlisted ones reach every member.
+        """
         if not isinstance(groups, list | tuple) or not groups or not all(
                 isinstance(group, list | tuple) and group for group in groups):
             raise ServiceError(f"a partition must be a list of groups, such as {[self.members[:1]]}, not {groups!r}")

@@ -28,9 +28,29 @@ def repeat_for_real(lab: Lab) -> None:
     """Repeats the run of the simulated `lab` on real ZooKeeper or Kafka servers, and shows both outcomes.
 
     The actions of the lab's current branch happen in the same order, and each affects the real server that has the same
-    role, such as the leader. A chart shows the real run with the names of the simulated servers.
+    role, such as the leader. A new lab shows the real run with the names of the simulated servers. To stop early,
+    interrupt the kernel.
 
-    If an action can't be repeated, or ZooKeeper or Kafka is missing, a note says so and nothing starts.
+    You can repeat requests, crashes, restarts, pauses and partitions, but not one-way cuts or actions on individual
+    messages, timers, clocks or disks. If an action can't be repeated, or ZooKeeper or Kafka is missing, a note says so
+    and nothing starts.
+
+    Before each action, the function waits for the real cluster to reach the state that the model was in, and reports
+    it if the cluster does not get there. It checks only the properties that can be observed from outside the servers.
+
+    With ZooKeeper, one real second corresponds to 100 simulated ms. The outcomes can differ for these reasons:
+
+    - If a fault lasts about as long as a timeout, the timeout may expire in only one of the two runs.
+    - If several clients try to create `/lock` at the same time, a different client may win.
+    - Real servers notice a crash at once, because the connections close, but they take seconds to restart.
+
+    With Kafka, the outcomes can differ in these cases:
+
+    - An action happens during an election, or just after a paused broker resumes.
+    - An order is sent more than half a second after a follower is paused. The real follower does not receive that
+      order, whereas a paused follower in the model always receives one more.
+    - A majority of the brokers returns after an outage. The real controllers then sometimes replace a leader that the
+      model keeps.
 
     The function does nothing while a notebook is built or graded.
 
