@@ -42,6 +42,9 @@ def cluster(command: Any, workload: str, nodes: int = 3, *, clients: int | None 
             torn_writes: bool = False) -> System:
     """Returns a system whose servers n0, n1, ... run a program, with a workload's clients and properties.
 
+    Under `find_failure`, the clients keep sending requests at their `rate`. The search adds requests of its own, except
+    in the workloads for sets, counters and kafka, and lists only those among the steps of a failing run.
+
     Args:
         command: a command line such as "./node", or a program built by `%%program` or `folder`.
         workload: the service that the program provides, such as "echo", "broadcast", "g-counter" or "lin-kv".
