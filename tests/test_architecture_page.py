@@ -22,7 +22,29 @@ ROOT = Path(__file__).resolve().parents[1]
 MANUAL = ROOT / "dslab/docs/using-the-library.md"
 PAGE = MANUAL.read_text("utf-8")
 MAP = (ROOT / "dslab/docs/changing-the-code.md").read_text("utf-8")
-*EXAMPLE, _, CAPTIONED, TINTED = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
+*EXAMPLE, _, CAPTIONED = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
+TINTED = """\
+from dslab import Lab, Node, Staging, System, message
+
+@message
+class Put:
+    value: str
+    label = "put {value}"
+    tint = "{value}"
+
+class Writer(Node):
+    def on_start(self):
+        self.send("n1", Put("tea" if self.id == "Ada" else "coffee"))
+
+class Register(Node):
+    caption = ("holds {value}", "empty")
+    tint = "{value}"
+    staging = Staging(role="register", picture="Lanes", order=("Ada", "n1", "Ben"))
+    def on_put(self, sender, m):
+        self.value = m.value
+
+Lab(System({"n1": Register, "Ada": Writer, "Ben": Writer}), until=100)
+"""
 
 
 def run(code: str, folder: Path) -> dict:
@@ -72,7 +94,7 @@ def test_the_racing_writers_open_on_lanes_in_two_colours(tmp_path):
 
 
 def test_raft_declares_what_the_page_says():
-    assert f"`shown_as = {dslab.raft.Server.shown_as}`".replace("'", '"') in PAGE
+    assert str(dslab.raft.Server.shown_as).replace("'", '"') in dslab.Node.__doc__
 
 
 def missing(page: str) -> list[str]:

@@ -73,15 +73,20 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
     If you pass none of `always`, `eventually` and `after_faults`, the properties of the system that ran are checked.
 
     Time passes even when nothing happens, so a property that reads `world.time_us` is also checked between events and
-    at the end of the run. In those extra checks, `world.changed` is None.
+    at the end of the run. These extra checks happen every 50 ms, or less often if nothing happens for a long time. In
+    them, `world.changed` is None, and a property that raises an error because of that None is skipped for that moment.
 
     The status of a goal in `after_faults` depends on the system's `patience`, a time in ms:
 
     - It is "held" if `patience` ms have passed since the schedule's last action, and the goal has been true for the
-      last fifth of that time. If the goal became false again after the faults, it must have been true for longer.
+      last fifth of that time. If the goal became false again after the faults, it must also have been true for twice
+      as long as it ever was before.
     - It is "violated" if it has been false for the last `patience` ms, all of them after the last action, or if it
-      keeps becoming false.
+      becomes false three times after `patience` has run out.
     - It is "not yet" otherwise, and while a fault lasts. A run in which nothing more can happen is judged at once.
+
+    A `Network` with `loss` keeps dropping messages after the other faults have ended, so there a goal may become false
+    once per lost message, provided that it becomes true again.
 
     Args:
         trace: the run to check. For a run that ended with an error, pass `error.trace`.

@@ -52,6 +52,9 @@ def at(ms: float, do: VerbName, *values: Any, **arguments: Any) -> dict[str, Any
     `do` names the action, such as "crash", "partition" or "request". The remaining arguments are those of the `Lab`
     method with the same name. For example, `at(500, "crash", node="n1")` corresponds to `lab.crash("n1", at=500)`.
 
+    A "link" action at time 0 takes effect only after the nodes have sent their messages from `on_start`. To make it
+    affect those messages too, pass `early=True`.
+
     Example:
         >>> from dslab import at
         >>> [at(1200, "crash", node="n1"), at(1500, "partition", groups=[["n2"]])]

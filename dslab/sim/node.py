@@ -186,7 +186,7 @@ class Node:
         self._host.cancel_timer(name if type(name) is str else timer_name(name))
 
     def is_timer_set(self, name: Timer) -> bool:
-        """Whether the timer with this name and these arguments is running. In its own handler, it no longer is."""
+        """Returns whether the timer `name` is running. Inside the timer's own handler, it no longer is."""
         return self._host.is_timer_set(timer_name(name))
 
     @classmethod

@@ -21,9 +21,12 @@ is shown whose fields all have a value; None, False and an empty text, list or d
 In little room, a caption keeps only one of its parts between commas: the first if it has an emblem, else the last.
 A caption takes the place of the values that stand under a node without `shown_as`, unless it is only an emblem.
 A message without a label shows the name of its type. The label "" makes it a faint dot, like a heartbeat.
+Keep labels short, because the Cluster picture cuts them to 18 characters.
 
 Both kinds of class may have a `tint` and a `subject`, written in the same way. Whatever has the same tint has the same
 colour; see `dslab.view.tints`. The subject is the number, such as that of a slot, that a message or a caption is about.
+On lanes, `$` is the subject of the message that has just arrived; in the Cluster picture, it is a recent subject on
+which the nodes' tints disagree. There are only six colours, so include a tint's value in the label or caption too.
 When a property breaks, its `index` is the subject of every caption. For roles and lanes, see `dslab.sim.staging`.
 
 Declarations are no part of a trace. static/stage/captions.js fills them in by the same rules.

@@ -150,7 +150,7 @@ def test_every_option_in_a_sentence_exists(capsys):
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="real processes need Linux, macOS or WSL")
 def test_the_examples_of_the_library_run():
-    write("examples.py", blocks(PAGES["dslab/docs/using-the-library.md"], "python")[-3])
+    write("examples.py", blocks(PAGES["dslab/docs/using-the-library.md"], "python")[-2])
     names = runpy.run_path("examples.py")
     assert "<svg" in Path("run.svg").read_text("utf-8") and not names["found"].passed and len(names["trace"])
 
