@@ -1,6 +1,7 @@
 """Checks the options of a system by one comparison: that of each value with its default.
 
 The comparison cannot know what a handler accepts. So an odd value only draws a warning, and is blamed if a run fails.
+A protocol's `cluster` gets this check from `@copyable`, or else needs `@checks_arguments`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,22 @@
-"""The facts that all topics share, and the methods by which a topic's teller is asked for sentences."""
+"""The facts that all topics share, and the methods by which a topic's teller is asked for sentences.
+
+A lab explains each event in a sentence, such as "n1 denies n2 its vote", and a teller writes the sentences of one
+topic. A lab selects its tellers by the words in a node class's `shown_as`. It never goes by the name of a class or
+system, because users may reuse that name for something else. To add a topic:
+
+1. Add a word for it to `WORDS` in sim/shown_as.py, and to the `shown_as` of the class that students extend.
+2. Subclass `Teller` in a new file; broadcasts.py is a short example. A headline may have 45 characters and its reason
+   75. `say` cuts a longer one without a warning, unless you supply a shorter alternative.
+3. Add the teller to `TOPICS` in topics.py. To override another teller's sentence, put yours before that teller.
+4. During playback, a lab tells only a story. Wrap each sentence that belongs in it in `turning(...)`, and describe
+   the state between them in `tell_situation`, in at most 110 characters. That description must be true after every
+   event, and must not mention later ones. It is asked for often, so measure its cost with tests/benchmarks/click.py.
+5. A student's node may not follow the protocol, so give a reason only if the trace bears it out. In tests/faults/,
+   check each reason in a `*_claims.py`, and each description in a `*_situations.py`.
+
+The scripts in tests/faults/ try the result. stories.py prints a lab's story, and broken.py checks what is said of
+wrong nodes. sweep.py also shows the exceptions of `tell_turn` and `tell_situation`, for which a lab omits the sentence.
+"""
 
 from __future__ import annotations
 
