@@ -178,6 +178,11 @@ class LiveLab(Lab):
         }
 
     def _liveness(self) -> dict[str, Any]:
+        """Returns the page's `spec.live`.
+
+        While the run is `growing`, playback waits at the latest event for the next one. If it is also `steered`, the
+        lab's buttons act on the real processes, and playback keeps up with the latest event.
+        """
         steered = self._is_growing and bool(self.verbs)
         return {"round": self._round, "growing": self._is_growing, "steered": steered, "buttons": self.buttons}
 

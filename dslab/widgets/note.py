@@ -45,7 +45,10 @@ def print_above_lab(verdict: str, details: Sequence[str]) -> None:
 
 
 def print_erasable(text: str) -> Callable[[], None]:
-    """Prints text, and returns a function that erases it. It stays if a program, such as the build, ran the cell."""
+    """Prints text, and returns a function that erases it. It stays if a program, such as the build, ran the cell.
+
+    Use it for text that a widget later replaces, because not every host lets a widget hide printed lines.
+    """
     if request_of_person() is None:
         print(text)
         return lambda: None
