@@ -8,6 +8,7 @@ is gone or refused fails too, so that the file stays true.
 
 It takes every exercise whose answer defines a function in Python and needs no real service, but no whole build.
 A mutant that uses many times the model answer's CPU time is listed as undecided, and fails nothing.
+Because a mutant differs in only one place, mutants cannot tell whether the checks would catch a wrong design.
 """
 
 import argparse

@@ -6,6 +6,7 @@
 
 It needs uv, Chromium, a package index and the packages of all tests. It stops at the first step that fails.
 `.ci/run old-hub newest-packages running-hub` provides these and plays all three.
+If a click fails, .test-reports/hub.png shows the page at that moment.
 """
 
 import argparse

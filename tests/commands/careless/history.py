@@ -7,6 +7,8 @@
 | withheld | An honest handout or the lesson did not arrive. |
 | stuck | The advice did not lead to a release, site or wheel. The lecturer never gives up an honest handout. |
 | crash | A command ended in a traceback. |
+
+It does not look for these faults in the finished notes, slides or front pages.
 """
 
 import itertools
