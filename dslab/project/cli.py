@@ -52,7 +52,9 @@ _IS_A_REPORT = marked(f"<title>{NAME}: ".encode(), b"Content-Security-Policy")
 def _parser() -> Parser:
     parser = Parser(prog="python -m dslab project",
                     description="Run the service that a team has built for the design project, inject faults, and "
-                                "report which of the team's stated guarantees are violated.")
+                                "report which of the team's stated guarantees are violated.",
+                    epilog="Judging starts one process per core, provided that 500 MB of memory is free for each. To "
+                           "leave some cores free, start the command with taskset.")
     parser.add_argument("folder", type=Path, metavar="FOLDER", help="one team's project, or all projects with --teams")
     what = parser.add_mutually_exclusive_group()
     what.add_argument("--new", metavar="SERVICE", help="create a skeleton for a service: `tickets`, `stock`, `list`, "
@@ -68,7 +70,8 @@ def _parser() -> Parser:
     parser.add_argument("--seed", metavar="S", help="draw new faults and bugs instead of the published ones")
     parser.add_argument("--marking", type=int, choices=list(MARKINGS),
                         help="the version of the marking rules. --teams uses 3, or that of the existing reports; a "
-                             "single project uses the one in its claims.toml, or 1 if there is none")
+                             "single project uses the one in its claims.toml, or 1 if there is none. The rules of "
+                             "1 and 2 are in dslab/project/markings.py")
     parser.add_argument("--language", choices=list(LANGUAGES), help="with --new: write the server as a program")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="where to put reports (default: the project folder)")
     parser.add_argument("--names", action="store_true",

@@ -1,4 +1,69 @@
-"""The rules that turn runs into points. Once a class has used a marking, only an announced erratum changes it."""
+"""The rules that turn runs into points. Once a class has used a marking, only an announced erratum changes it.
+
+The project's brief, 08-design-project, describes only marking 3. If your class began with a brief that announced
+marking 1 or 2, judge it with `--marking 1` or `--marking 2`, and give it the rules below. A class under marking 1 needs
+both sections.
+
+Tell teams to put the number of your marking in their form, claims.toml, as in `marking = 2`, so that they see the right
+points when they try their own project. A form without that line means marking 1. A wrong number does not affect a
+team's mark, because your `--marking` flag overrides the form.
+
+Markings 1 and 2 judge a service only by the runs that measure its performance, and do not search for faults that break
+the service. They therefore miss most unsafe designs, which can then outrank safe ones. Teams can still search for such
+faults themselves with `project --search`. If you decide to switch to marking 3, tell the class first.
+
+The rules of marking 2
+----------------------
+
+The automatically graded part of the project is worth 60 points. A service earns up to 50 of them for its guarantees and
+its measured performance, according to the table in the brief, and the team's tests earn up to 10.
+
+Marking 3 gives at least 21 points to a service that keeps its guarantees, but marking 2 has no such minimum. The brief
+has three numbered rules, which award at least 21, exactly 20 or at most 19 points. Under marking 2, the brief's erratum
+does not apply, and the following limits replace those rules:
+
+- A service's points for speed and cost are halved, unless it both claims and keeps the guarantee "fresh reads".
+- If the service breaks any guarantee that it claims, the team gets at most 20 points, plus the points for its tests.
+- If the service raises an exception, gives a false answer, loses data or blocks (its clients mostly get no answer), the
+  team gets points only for its tests. Data counts as lost even if the service merely fails to answer the final read of
+  a run in time.
+
+A team may write up to 15 tests, each with up to 16 actions. The tests run against 15 copies of the reference design,
+the course's own solution. Each copy has one planted bug, and a test finds that bug if it makes the copy break one of
+five guarantees: "no errors", "true answers", "nothing lost", "session" or "fresh reads". The find counts only if the
+correct reference design keeps those guarantees in the same test.
+
+The 15 bugs form five families of three (see project/bugs.py), but only ten of them earn points. The lecturer's seed
+selects two from each family, and a team earns one point for each selected bug that its tests find. Because teams do not
+know the selection, they should try to find all 15. To find a bug that rarely shows itself, a team may have to run the
+same schedule with several seeds.
+
+A team's report lists the 15 bugs, along with five easier ones for practice. All 15 can be found if the team builds one
+of the course's services: `tickets`, `stock` or `list`. With a service that the lecturer has added, some may be
+impossible to find.
+
+The written part of the project is worth 40 points. Its rubric differs from the brief's in two ways: it has no row "A
+failing run, explained", and the top level of the row "Three failures" reads, "One broke your own design, and can be
+repeated."
+
+The rules of marking 1
+----------------------
+
+Marking 1 differs from marking 2 in these rules:
+
+- The guarantees earn 3 points for "no errors", 6 for "true answers", 6 for "nothing lost", 4 for "session" and a
+  further 6 for "fresh reads".
+- Availability earns up to 7 points, speed up to 10, and cost up to 5. These points count in full even if the service
+  does not offer fresh reads.
+- For speed and cost, a service earns half of the points if it matches the reference design, and all of them if it is
+  twice as good. If a service is less available than the reference design, its points for availability fall in
+  proportion.
+- If the service breaks an optional guarantee that it claims, such as "fresh reads", the team gets at most 30 points,
+  including the points for its tests.
+- A team may write up to six tests, each with up to 12 actions. The tests run against the five easier bugs that marking
+  2 uses only for practice, and each bug that they find earns two points.
+- If a test changes a delay or a clock, the change stays in force after the test's last action.
+"""
 
 from __future__ import annotations
 
