@@ -63,8 +63,18 @@ def _is_unidentified(check: Check) -> bool:
     return "predicted" in check and not check.get("tasks") and is_shuffled(check["template"], len(check["parts"]))
 
 
+def _is_on_own_code(check: Check) -> bool:
+    """Returns whether a question belongs to a quiz, whose templates are named after the builds."""
+    return check["template"].startswith("whole-")
+
+
 def _task_doubts(name: str, struck: Sequence[tuple[Check, str]], is_new: bool) -> Iterator[TableDoubt]:
     """Yields which task a struck-out part is, and refuses a new strike if that is unknown."""
+    if is_new and any(part and _is_on_own_code(check) for check, part in struck):
+        raise GradebookError(
+            f"--strike {name}: in a quiz, every student has different parts, so this would strike out unrelated ones; "
+            "accept a second answer in the quiz's keys/accepted.csv, or add an adjustment"
+        )
     if unknown := [check for check, part in struck if part and _is_unidentified(check)]:
         way_out = (
             "strike out the whole template instead, or give marks for the question"

@@ -197,9 +197,12 @@ def test_short_sheet_is_never_a_silent_zero(folder, sitting, capsys):
     assert totals(QUIZ + decision.format("ann", 15) + decision.format("cem", 0)) == [50, 100, 0]
 
 
-def test_gradebook_strikes_a_part_and_withholds_an_empty_sheet(folder, capsys):
+def test_gradebook_strikes_only_whole_questions_and_withholds_an_empty_sheet(folder, capsys):
     grade_papers(ben="3")
     Path("book.csv").write_text("Username,Quiz\nann,\nben,\ncem,\n")
-    assert main(["gradebook", "R", "book.csv", "--column", "Quiz", "--out", "filled.csv", "--strike", "1a"]) == 0
+    strike = ["gradebook", "R", "book.csv", "--column", "Quiz", "--out", "filled.csv", "--strike"]
+    assert main([*strike, "1a"]) == 2 and not Path("filled.csv").exists()
+    assert "every student has different parts" in capsys.readouterr().err
+    assert main([*strike, "1"]) == 0
     assert {row["Username"]: row["Quiz"] for row in table("filled.csv")} == {"ann": "", "ben": "30", "cem": ""}
     assert "the quiz sheet was incomplete" in "".join(capsys.readouterr())
