@@ -62,7 +62,8 @@ def _add_wishes(exam: argparse.ArgumentParser) -> None:
 
 def _add_cover(exam: argparse.ArgumentParser) -> None:
     for field, name in FIELDS.items():
-        exam.add_argument(f"--{field}", type=_line, metavar="TEXT", help=f"the {name.lower()} to show on the cover")
+        exam.add_argument(f"--{field}", type=_line, metavar="TEXT",
+                          help=f"the {name.lower()} to show on the cover; an empty text removes the line")
 
 
 def _add_quiz(quiz: argparse.ArgumentParser) -> None:
@@ -70,7 +71,7 @@ def _add_quiz(quiz: argparse.ArgumentParser) -> None:
     add("--students", required=True, type=Path, metavar="CLASS.csv", help="the class list from your learning platform")
     add("--hand-ins", nargs="+", action="extend", default=[], type=Path, metavar="FOLDER",
         help="the downloaded build hand-ins, as folders or zips; if a student has two without timestamps, the one "
-             "listed later counts")
+             "listed later counts. They are not needed to give extra time")
     add("--out", required=True, type=Path, metavar="FOLDER", help="the output folder for the quizzes")
     add("--builds", nargs="+", choices=BUILDS, help="the builds to ask about: whole-raft, whole-quorum or both "
                                                     "(default: those that the class handed in)")

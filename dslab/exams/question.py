@@ -34,7 +34,8 @@ class Topic(NamedTuple):
 
     Attributes:
         part: where it is taught: "2.3", or the name of a workshop.
-        skill: to read a run, compute a state, break a protocol, or choose a design.
+        skill: to read a run, compute a state, break a protocol, or choose a design. Unless the lecturer chooses the
+            topics, an exam aims for a fixed share of each skill; see `compose`.
         minutes: that one question takes.
         misconceptions: two, by the names with which a template's `solve` is asked to follow them.
         needs: other parts that its questions rely on. A course without one of them does not ask it.
