@@ -1,4 +1,4 @@
-"""The author's page says what works: its files are taken out of it, and its commands are run on them."""
+"""The author's page says what works: its example is what `--new-part` writes, and its commands are run on that."""
 
 from __future__ import annotations
 
@@ -18,9 +18,21 @@ from tests.manuals.pages import blocks
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "dslab" / "docs" / "writing-exercises.md").read_text("utf-8")
-FILES = dict(zip(re.findall(r"`(notebooks/\S+\.py)`", PAGE)[:2], blocks(PAGE, "python"), strict=False))
+MODULE, SOURCE = re.findall(r"`(notebooks/\S+\.py)`", PAGE)[:2]
 COMMANDS = [line.split() for line in re.findall(r"^    python -m dslab (.*)$", PAGE, re.MULTILINE)]
-START, *BUILDS, GRADE = COMMANDS
+START, *BUILDS = COMMANDS
+INSTRUCTOR = ["build", "--instructor", "INSTRUCTOR", "11-rings"]
+GRADE = ["grade", "hand-ins", "--assignment", "INSTRUCTOR/11-rings.ipynb", "--out", "REPORTS"]
+FEEDBACK = """votes: `votes_needed(4)` returns 2.
+
+   3 | return (servers + 1) // 2
+       servers = 4, returns 2
+The values are from one call.
+
+  Expected:    3
+  The case:    Four servers vote.
+
+Question: Can two candidates both get two votes?"""
 HANDLERS = {
     "other-words": "if m.number >= self.number: self.pass_on((Elect if m.number > self.number else Elected)(m.number))",
     "only-four": "self.pass_on(Elected(4))",
@@ -43,7 +55,9 @@ def write(name, text):
 def test_the_new_part_is_the_example(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     assert cli.main([*START, "--notebooks", "notebooks"]) == 0
-    assert {path.as_posix(): path.read_text("utf-8") for path in Path().rglob("*.py")} == FILES
+    assert {path.as_posix() for path in Path().rglob("*.py")} == {MODULE, SOURCE}
+    shown, written = blocks(PAGE, "python")[0], Path(SOURCE).read_text("utf-8")
+    assert {cell.strip() for cell in shown.split("# %%")} <= {cell.strip() for cell in written.split("# %%")}
 
 
 @pytest.mark.parametrize("name", ["ring", "class"])
@@ -60,7 +74,7 @@ def test_the_example_is_built_proved_and_graded(tmp_path, monkeypatch, capfd):
     """One build is enough. One worker finds the module, in a folder without __init__.py, for every hand-in."""
     monkeypatch.chdir(tmp_path)
     write("notebooks/source/course.toml", *blocks(PAGE, "toml"))
-    for command in (START, *BUILDS):
+    for command in (START, *BUILDS, INSTRUCTOR):
         assert cli.main([*command, "--notebooks", "notebooks"]) == 0, command
     printed, warned = capfd.readouterr()
     assert blocks(PAGE, "text")[0] in printed and not warned
@@ -78,10 +92,10 @@ def test_the_example_is_built_proved_and_graded(tmp_path, monkeypatch, capfd):
 
 def test_the_example_of_judge_calls_gives_its_feedback():
     with pytest.raises(CheckFailed) as failed:
-        exec(blocks(PAGE, "python")[2], {"votes_needed": votes_needed})
+        exec(blocks(PAGE, "python")[1], {"votes_needed": votes_needed})
     opening = failed.value.plain_text().partition("The full report:")[0]
     shown = re.sub(r"(?m)^ *\d+ (\|.*?)    \(in test_readme.py\)$", r"   3 \1", opening)  # a student's is in a cell
-    assert shown.strip() == blocks(PAGE, "text")[1].strip()
+    assert shown.strip() == FEEDBACK
 
 
 def votes_needed(servers):

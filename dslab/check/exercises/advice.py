@@ -20,7 +20,20 @@ given_advice: list[str] = []  # in the grader's kernel, which empties it after e
 
 
 def with_advice(verdict: str, trial: Callable[[], object]) -> str:
-    """Returns the text for a right answer. If `trial` raises CheckFailed, that failure follows as advice."""
+    """Returns the text for a right answer. If `trial` raises CheckFailed, that failure follows as advice.
+
+    Put a function like this one in the exercise's module, and call it with the answer at the end of the check:
+
+        from dslab.check.exercises.advice import with_advice
+        from dslab.check.exercises.feedback import wrong_answer
+
+        def advise(votes_needed):
+            def trial():
+                if votes_needed(1) != 1:
+                    raise wrong_answer("votes", "A single server needs one vote.")
+
+            print(with_advice("votes: right.", trial))
+    """
     if is_hidden_check():  # nobody would read it
         return verdict
     try:
