@@ -33,7 +33,7 @@ class Refusal(Exception):
 def take_away(shell: Any, line: str, frame: str) -> None:
     """Saves the cell as a program, with the answer beside it in `answer.py`, and prints the commands that run it.
 
-    `line` is `EXERCISE FOLDER/FILE [needs=PROGRAM] [server=NAME] [FILE=VARIABLE]`; see docs/source-format.md.
+    `line` is `EXERCISE FOLDER/FILE [needs=PROGRAM] [server=NAME] [FILE=VARIABLE]`; magics.py explains it.
     """
     exercise, place, *options = line.split()
     program, settings = Path("my-programs", place), dict(option.split("=") for option in options)

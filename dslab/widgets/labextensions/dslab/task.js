@@ -1,4 +1,4 @@
-// Which words of a text cell are the steps of its task. The rule is told to authors in dslab/docs/source-format.md.
+// Which words of a text cell are the steps of its task. dslab/docs/source-format.md tells authors the normal case.
 
 const VERBS = "add|change|choose|click|compare|crash|delay|delete|drag|drop|edit|experiment|find|follow|go|increase|lower|make|move"
   + "|open|pause|play|press|put|remove|replace|run|send|set|step|switch|try|turn|use|watch";
