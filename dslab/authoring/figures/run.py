@@ -25,6 +25,11 @@ class Note(NamedTuple):
 class WorkedRun:
     """A figure of the events of a trace from `start` to `until`, in ms.
 
+    The figure shows the order of events, but not their times. It marks crashes and lost messages on its own, and omits
+    the messages that a node sends to itself. For the clearest figure, give the network a constant latency, use at most
+    six lanes, and put the busiest node in the middle. A notebook scales a tall figure down, so split a run whose SVG
+    is over 750 units high.
+
     Args:
         lanes: the heading of each node, from left to right.
         messages: the label of each type that is drawn. It is a format for the message's fields, or a function of its
@@ -73,8 +78,10 @@ class WorkedRun:
     ) -> None:
         """Pins a box to the `nth` event of a node that is called `on`, counted from the time `after`.
 
-        An event is called by the type of the message that arrives, by its timer, or by its kind, such as "crash".
-        `text` and `log` get the node's state after the event. Raises ValueError if the figure has no such event.
+        An event is called by the type of the message that arrives, by its timer, or by its kind, such as "crash",
+        "start", "invoke" or "complete". With `sender`, only messages from that node count. `text` and `log` get the
+        node's state after the event, and `log` returns (term, text) pairs. The box also shows `rule` and `step`.
+        Raises ValueError if the figure has no such event.
         """
         if node not in self.lanes:
             raise ValueError(f"{node} has no lane: choose from {', '.join(self.lanes)}")
