@@ -170,7 +170,12 @@ class _Page:
         return (self._minutes(workshop) * self.schedule.minutes["exercise"] + rest) / 60
 
     def weekly_hours(self) -> list[float]:
-        """Return a student's hours in each week, before rounding. The course must have weeks."""
+        """Return a student's hours in each week, before rounding. The course must have weeks.
+
+        A required part counts in the week that lists it. The project and each graded workshop are divided evenly among
+        the weeks that list them, or else count in the week in which they are due. An exam or the quiz is divided
+        between its own week and the one before, because students revise for it.
+        """
         weeks, rates, hours = self.schedule.weeks, self.schedule.hours, []
         for week in weeks:
             parts = self._required_minutes(week.parts)

@@ -7,18 +7,19 @@ import shlex
 import shutil
 import subprocess
 import sys
-import tomllib
 from pathlib import Path
 
 import pytest
 
 from dslab.authoring import course, weights
+from dslab.authoring.lint.omissions import warnings_of
 from tests.manuals.pages import PAGES, blocks, commands, spans
 from tests.places import ROOT
 
 PAGE = PAGES["dslab/docs/adapting.md"]
 SECTIONS = dict(re.findall(r"(?ms)^## (.+?)\n(.*?)(?=^## |\Z)", PAGE))
-FIX, DROP, ADD, MERGE = list(SECTIONS.values())[:4]
+FIX, DROP, ADD = SECTIONS["Fix a sentence"], SECTIONS["Drop a part"], SECTIONS["Add a part"]
+MERGE = SECTIONS["Take next year's corrections"]
 COMMANDS = commands(FIX + DROP + ADD + MERGE)
 SOURCE = Path("notebooks/source")
 PARTS = ["histories", "quorum", "carts", "placement", "transfer", "spanner"]
@@ -189,30 +190,29 @@ def test_an_edited_section_in_one_file_counts_until_it_is_removed(tmp_path):
     (edition / SOURCE / "03_storage.py").unlink()
     for part, lesson in lessons.items():
         write(edition, f"03_storage/{part}/lesson.py", lesson)
+        write(edition, f"03_storage/{part}/part.toml", f'number = "3.{PARTS.index(part) + 1}"\n')
     commit(edition)
 
     (*save, pull, _), finish = steps(MERGE)
-    ((show, remove),) = steps(PAGES["dslab/docs/changelog.md"].partition("### An edited section in one file")[2])
     run(clone, *save)
     run(clone, pull, status=1)
-    assert course.read_course(clone / "notebooks").sources == [clone / SOURCE / "03_storage.py"]
+    merging = course.read_course(clone / "notebooks")
+    assert merging.sources == [clone / SOURCE / "03_storage.py"]
+    show, remove = re.findall(r"`(git .+?)`", " ".join(warnings_of(merging)))
     assert re.findall(r"(?m)^[+-]#.*", run(clone, show)) == ["+# My own words."]
     run(clone, remove, *finish)
     assert course.read_course(clone / "notebooks").sources == [clone / SOURCE / "03_storage"]
 
 
 def test_every_key_is_explained():
-    """The page is their only reference."""
+    """A key that the shipped file does not show has only the page for its reference."""
     readers = "".join((ROOT / "dslab/authoring" / name).read_text("utf-8") for name in ("schedule.py", "weights.py"))
     of_weeks_and_builds = re.findall(r"\w+", " ".join(re.findall(r'\.allow\((".*")\)', readers)))
     known = {
         "course.toml": {*course._COURSE_KEYS, *course._SECTION_KEYS, *weights._WEIGHTS, *weights._HOURS,
                         *weights._FIXED_HOURS, *weights._MINUTES, *of_weeks_and_builds},
         "part.toml": set(course._PART_KEYS),
-        "catalogue.toml": set(),
     }
-    for key, value in tomllib.loads(read(ROOT, "catalogue.toml")).items():
-        is_source = isinstance(value, dict) and key != "abbreviations"
-        known["catalogue.toml"].update(value if is_source else [key])
+    known["course.toml"] -= set(re.findall(r"(?m)^(?:# )?\[*(\w+)(?:\]| = )", read(ROOT, "course.toml")))
     for file, keys in known.items():
         assert keys <= {span.strip("[]") for span in spans(SECTIONS[f"Keys of {file}"])}, file

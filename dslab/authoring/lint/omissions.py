@@ -184,8 +184,12 @@ def _sources_outside_the_list(course: Course) -> Iterator[BuildError]:
             yield BuildError(path, 1, "course.toml does not list this source, so students do not get it: when it is "
                                       f'ready, add "{notebook_name(path)}" to {where}')
         elif path.is_file() and course.all_parts_of(path):
-            yield BuildError(path, 1, f"this file is built in place of the folder {path.stem}, regardless of `parts`: "
-                                      "move your changes to the folder, and then delete the file")
+            file = path.relative_to(course.folder.parent).as_posix()
+            yield BuildError(path, 1, f"this file is built in place of the folder {path.stem}, regardless of `parts`, "
+                                      "so you miss the folder's corrections. Until you commit the merge of a new "
+                                      f"edition, `git diff MERGE_HEAD...HEAD -- {file}` lists your changes to the "
+                                      f"file. Make the same changes in the folder, run `git rm {file}`, and build "
+                                      "again")
         if notebook_name(path) not in course.catalogue.keys and (other := course.section_in_the_way(path)):
             yield BuildError(path, 1, f"{other} has the same number, so this file's parts do not appear in any week or "
                                       "exam: begin its name with an unused number, such as 11")
