@@ -58,6 +58,19 @@ def test_acknowledged_orders_are_marked_and_then_struck_out(page: Page):
     expect(page.locator(".ds-order.ds-conflicting")).to_have_count(0)
 
 
+def test_the_legend_explains_a_dashed_entry_only_if_there_is_one(page: Page):
+    lab = cut_off_leader()
+    show_at(page, lab, 1_990)
+    page.locator(".dslab-node").first.press("?")
+    dashed = page.locator("li[data-word=above]")
+    expect(dashed).to_have_text("dashed entry is above the high-water mark")
+    expect(page.locator("li[data-word=order]")).to_be_visible()
+    show_at(page, lab, 0)
+    page.locator(".dslab-node").first.press("?")
+    expect(page.locator("li[data-word=server]")).to_be_visible()
+    expect(dashed).to_be_hidden()
+
+
 def test_repeated_work_is_marked_and_a_long_log_can_be_paged(page: Page, axe):
     lab = crashed_consumer()
     [repeated] = outcome_of(lab.trace()).repeated

@@ -5,7 +5,10 @@ import { CLASS_WORDS, messageMark, nodeBadge, nodeMarks, nodeView } from "../sta
 import { smallMark } from "../stage/legend.js";
 /** @import { Context } from "../shared/context.js" */
 
-const JUDGING_MARKS = ["quorum", "log", "committed"];        // their rows could answer an open question
+const JUDGING_MARKS = ["quorum", "log", "committed", "above"];        // their rows could answer an open question
+const ENTRY_LOOKS = {
+  log: "ds-uncommitted", committed: "ds-committed", order: "ds-committed ds-term-1", above: "ds-uncommitted", undecided: "ds-uncommitted",
+};
 const MARK_ICONS = {
   paused: "pausenode", skew: "clock", disk: "disk", side: "more", picked: "check", held: "pausenode", delayed: "hourglass", duplicate: "copy", cut: "partition",
   "property-held": "check", "property-waiting": "hourglass", "property-violated": "cross", "property-unknown": "unknown",
@@ -21,7 +24,7 @@ export function createLegend({ doc, store, spec, icon }) {
   function picture(mark, view, term) {
     if (MARK_ICONS[mark]) return icon(MARK_ICONS[mark]);
     if (mark === "term") return roundel(doc, term);
-    if (mark === "log" || mark === "committed") return h(doc, "span", { class: `ds-entry ds-${mark === "log" ? "uncommitted" : mark}` });
+    if (ENTRY_LOOKS[mark]) return h(doc, "span", { class: `ds-entry ${ENTRY_LOOKS[mark]}` });
     if (CLASS_WORDS[mark]) return s(doc, "svg", { viewBox: "-14 -14 28 28" }, messageMark(doc, mark, term));
     return smallMark(doc, mark) ?? (view && nodeBadge(doc, view));
   }

@@ -115,6 +115,7 @@ function brokerRow(ctx, partition, replica, offsets, { colourOf }) {
     ];
     const box = orderBox(doc, entry, [termClass(colourOf(entry)), fill, isDoomed && "ds-conflicting"], facts);
     box.dataset.news = `${partition.name} ${id} ${offset} ${entry.epoch}`;
+    box.dataset.mark ??= ["order", isAbove && "above", entry.state === "open" && "undecided"].filter(Boolean).join(" ");
     if (isAcked) box.append(acknowledgedMark(ctx));
     return h(
       doc,
