@@ -29,7 +29,7 @@ does, because `--help` never installs them.
 To find out which edition of the course you have, run `python -m dslab --version`. In Python, read
 `dslab.__version__`.
 
-[Files and limits](files-and-limits.md) says which files a command overwrites, and how large its input may be."""
+[The page on support](support.md) says which files a command overwrites, and how large its input may be."""
 
 
 def parser_of(module: str) -> argparse.ArgumentParser:

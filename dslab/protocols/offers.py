@@ -1,4 +1,9 @@
-"""What a protocol offers to the playground and to `run`. Each declares it as `OFFER` in its folder's offer.py."""
+"""What a protocol offers to the playground and to `run`. Each declares it as `OFFER` in its folder's offer.py.
+
+To add a protocol, copy raft/offer.py into its folder and edit the fields. The offer determines which names `run`
+accepts for `--variant` and `--set`, and supplies the settings' default values. Choose the names of variants and
+settings with care, because renaming one breaks any shared links that use it.
+"""
 
 from __future__ import annotations
 

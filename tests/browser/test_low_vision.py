@@ -1,4 +1,7 @@
-"""Forced colours, meaning without colour, and 400% zoom, all emulated in Chromium."""
+"""Forced colours, meaning without colour, and 400% zoom, all emulated in Chromium.
+
+The accessibility statement relies on these tests for WCAG 1.4.1, 1.4.4, 1.4.10 and 2.4.11.
+"""
 
 import io
 from itertools import combinations

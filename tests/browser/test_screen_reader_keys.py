@@ -1,4 +1,7 @@
-"""Every picture can be used by keys, and has the roles at which a screen reader passes them on."""
+"""Every picture can be used by keys, and has the roles at which a screen reader passes them on.
+
+The accessibility statement relies on these tests for WCAG 2.1.1, 2.4.3 and 2.5.7.
+"""
 
 from __future__ import annotations
 

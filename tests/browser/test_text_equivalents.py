@@ -1,4 +1,7 @@
-"""Generated pictures can be read and used with nothing but keys and the accessibility tree."""
+"""Generated pictures can be read and used with nothing but keys and the accessibility tree.
+
+The accessibility statement relies on these tests for WCAG 1.3.1 and 4.1.2.
+"""
 
 import re
 

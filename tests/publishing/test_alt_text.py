@@ -1,4 +1,7 @@
-"""A drawing's <desc> reaches every place that shows it, and the book's figures and formulas have alternative text."""
+"""A drawing's <desc> reaches every place that shows it, and the book's figures and formulas have alternative text.
+
+The accessibility statement relies on these tests for WCAG 1.1.1.
+"""
 
 import io
 import re

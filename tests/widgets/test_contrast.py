@@ -1,4 +1,7 @@
-"""Every pair of colours that must be told apart can be: the guide's table, computed from the style sheet."""
+"""Every pair of colours that must be told apart can be: the guide's table, computed from the style sheet.
+
+The accessibility statement relies on these tests for WCAG 1.4.3 and 1.4.11.
+"""
 
 import colorsys
 import re
