@@ -2,7 +2,6 @@
 
     python -m tests.quick_bugs COMMIT [--mutants 60] [--seed 1] [--no-six]
 
-The figure in benchmarks.md is for df64253, which is edition 2026.12.
 It prints the share of the earlier run's finds that today's run still makes. The bugs are the six of planted_bugs.py,
 and mutants of the lines where a loss is most likely: few tests run them, and one of those has left the quick run.
 A mutant meets only the tests that ran its line at the earlier commit, so newer tests get no credit.

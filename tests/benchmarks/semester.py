@@ -44,7 +44,7 @@ def make(count):
                 text += f'student = "s{one}@uni.example"\nwork = "w{piece}"\n'
             percents[one] += [sum(points) + 9 - 20 * (is_late and luck >= 0.01)] * (luck >= 0.005)
         made_up.reports(f"w{piece}", *hand_ins)
-        made_up.worksheet(f"w{piece}.csv", *rows)
+        made_up.worksheet(f"w{piece}.csv", *rows, most=100)
         marks = "".join(f"{one['name']},essay,9\n" for one in hand_ins)
         made_up.write(f"marks{piece}.csv", "student,question,points\n" + marks)
         with contextlib.redirect_stdout(io.StringIO()), contextlib.redirect_stderr(io.StringIO()):
