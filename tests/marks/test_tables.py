@@ -2,7 +2,10 @@
 
 import io
 import json
+import os
 import shutil
+import subprocess
+import sys
 import time
 import zipfile
 
@@ -83,6 +86,15 @@ def test_the_day_of_25_hours_is_one_day(sheet, monkeypatch):
                 assert sheet.fill("--due", *due, *DUE[2:], book="gradebooks/clock-change.csv") == "20 17 _"
     finally:
         time.tzset()
+
+
+@pytest.mark.slow
+def test_a_time_in_words_is_read_on_a_machine_whose_zone_has_no_name():
+    """It takes a new process, because dateparser remembers the machine's zone."""
+    code = "import sys; from dslab.marks.platforms.times import *; print(*map(time_text, map(read_time, sys.argv[1:])))"
+    command = [sys.executable, "-c", code, "Monday, 5 October 2026, 3:00 PM", "5 October 2026 15:00 EST"]
+    printed = subprocess.check_output(command, env=os.environ | {"TZ": "CET-1CEST"}, text=True)
+    assert printed == "2026-10-05 15:00 2026-10-05 15:00 EST\n"
 
 
 @pytest.mark.parametrize(("text", "cells"), [

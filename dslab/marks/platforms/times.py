@@ -6,7 +6,7 @@ import re
 import unicodedata
 from contextlib import suppress
 from datetime import datetime, timedelta, tzinfo
-from functools import cache, lru_cache
+from functools import cache, lru_cache, partial
 from itertools import combinations
 from typing import NamedTuple
 from zoneinfo import ZoneInfo, available_timezones
@@ -289,6 +289,9 @@ def _parse(text: str, language: str = "") -> datetime | None:
             return datetime.fromisoformat(text)
     import dateparser  # here, because it takes a second to load
 
+    # For a text without a zone, dateparser looks up the machine's, and fails if that has no name, as with TZ=CET-1CEST.
+    # A TIMEZONE prevents this, but also replaces the zone of a text that has one, so such a text is read again.
+    parse = partial(dateparser.parse, text, languages=[language] if language else None)
     settings = {"STRICT_PARSING": True, "PARSERS": ["absolute-time"]}
-    found: datetime | None = dateparser.parse(text, languages=[language] if language else None, settings=settings)
-    return found
+    found: datetime | None = parse(settings=settings | {"TIMEZONE": "UTC"})
+    return parse(settings=settings) if found and found.tzinfo else found
