@@ -9,6 +9,7 @@ import sys
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, cast
 
@@ -103,15 +104,29 @@ def add_marks(results: Sequence[Data], csv_text: str) -> list[Data]:
     return [dict(marked[hand_in["name"]]) for hand_in in results]
 
 
+def _kept(out: Output, files: dict[str, str], one: Entry) -> Result | None:
+    """Returns what a hand-in's page was made from, or None if the journal has lost it."""
+    return result_for(one) if one.get("problem") else kept_result(out.path / FOLDER, files[one["name"]], one["name"])
+
+
+def hold_unexported(reports: Path) -> None:
+    """Holds all marks in reports whose first export was refused, because they lack its penalties and adjustments."""
+    with reports_folder(reports, None) as out:
+        if Export(out.path, afresh=True).last:
+            return
+        assignment, hand_ins, waiting = read_results(out.path)
+        held = [cast("Entry", one | {"held": ("replayed",)}) for one in hand_ins]
+        files = file_names([one["name"] for one in held], out.path)
+        results = ((_kept(out, files, one) or result_for(one)) | {"json": one} for one in held)
+        write_for_students(assignment, results, out, held)
+        write_front_page(out, assignment, held, waiting, None)
+
+
 def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
     """Brings marks and lateness into what the students get, one page at a time; returns the platform's zip files."""
     files, hand_ins = file_names(list(settled.hand_ins), out.path), list(settled.entries.values())
     has_pages, apart = (out.path / "students").is_dir(), settled.apart
-
-    def kept(one: Entry) -> Result | None:
-        name = one["name"]
-        return result_for(one) if one.get("problem") else kept_result(out.path / FOLDER, files[name], name)
-
+    kept = partial(_kept, out, files)
     if own := [visible(one["name"], 120) for one in apart if isinstance(mark_in(one), Final)]:
         settled.doubts.raise_doubt("output", (), (
             f"{some(own, 100)}: these points were awarded to an individual team member or without a hand-in. They have "

@@ -20,7 +20,7 @@ from dslab.common.outputs import Output, OutputError
 from dslab.grading import cli as grade
 from dslab.grading.download import Download
 from dslab.grading.reading.discovery import Found
-from dslab.marks.cli import NO_UPLOAD, SAVED_RULES, Exported, add_rule_options
+from dslab.marks.cli import NO_UPLOAD, SAVED_RULES, Exported, add_rule_options, hold_unexported
 from dslab.marks.export_record import Export
 from dslab.marks.front_page import Overview, front_page_in
 from dslab.marks.holds.doubts import Doubt
@@ -286,10 +286,11 @@ def _run(options: argparse.Namespace) -> int:
             f"{error}\nDo not upload anything yet: fix this and run `week` again. The results so far have been kept.",
             file=sys.stderr,
         )
+        hold_unexported(week.reports)
         return 2
     print_summary(name, _overview(week.reports, exported), week.notes)
     _print_files(week.reports, export, exported)
-    return 0
+    return 2 if export.table and exported and not exported.upload else 0
 
 
 def main(argv: Sequence[str] | None = None, *, is_own_sample: bool = False) -> int:

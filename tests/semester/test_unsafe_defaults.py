@@ -38,9 +38,9 @@ def week():
     return main(["week", "hw", "in.zip", "--allow-reduced", "--workers=1"])
 
 
-def marks_after_both_commands():
+def marks_after_both_commands(status=0):
     """Return the final marks in the order of the class, after checking that grades.csv has no other numbers."""
-    assert week() == 0 and main(["semester", "--out", "OUT"]) == 0
+    assert week() == status and main(["semester", "--out", "OUT"]) == 0
     marks = list(final_marks().values())
     assert sorted(scores("reports").values()) == pytest.approx(sorted(mark / 10 for mark in marks if mark != HELD))
     return marks
@@ -102,12 +102,12 @@ def test_canvas_saying_only_late_holds_the_mark_until_one_day_is_confirmed(capsy
 def test_neither_an_unmarked_essay_nor_a_column_with_another_maximum_is_uploaded():
     """The work has 20 points, of which 10 are for the essay, and Moodle's column has 100."""
     copy("unmarked")
-    assert marks_after_both_commands() == [HELD, HELD]
+    assert marks_after_both_commands(status=2) == [HELD, HELD]
     assert uploaded(UPLOAD, "Email address", "Grade") == {}
 
     Path("essays.csv").write_text("student,question,points\ns1@example.org,why,5\n", "utf-8")
     edit('reports = "reports"', 'reports = "reports"\nmarks = ["essays.csv"]')
-    assert week() == 0 and main(["semester", "--out", "OUT"]) == 0
+    assert week() == 2 and main(["semester", "--out", "OUT"]) == 0
     assert list(final_marks().values()) == [75, HELD]
     assert uploaded(UPLOAD, "Email address", "Grade") == {}
 

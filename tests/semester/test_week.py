@@ -124,6 +124,30 @@ def test_a_week_in_moodle_with_a_late_hand_in_an_extension_and_marks(week):
 
 
 @pytest.mark.slow
+def test_a_refused_first_export_leaves_no_mark_without_its_late_penalty(week):
+    write("own/sums.ipynb", Path("own/sums.ipynb").read_text("utf-8").replace('"points": 4', '"points": 0'))
+    write("worksheet.csv", WORKSHEET.replace(",10,", ",6,"))
+    write("bonus.csv", "student,bonus\ns2@example.org,many\n")
+    add_to_zip("Student Two_2_assignsubmission_file/sums.ipynb", notebook(RIGHT))
+    assert "Do not upload anything yet" in week("sums all.zip --gradebook worksheet.csv --marks bonus.csv", 2)
+    assert points("score", "graded/sums/grades.csv") == [""]
+    (page,) = Path("graded/sums/students").iterdir()
+    assert "No mark yet" in page.read_text("utf-8")
+    assert "Held: 1." in Path("graded/sums/index.html").read_text("utf-8")
+
+    week("sums all.zip --gradebook worksheet.csv")
+    assert points("score", "graded/sums/grades.csv") == ["4.2"] and points("Grade") == ["", "4.2"]
+
+
+@pytest.mark.slow
+def test_a_column_with_another_maximum_is_a_file_that_cannot_be_used(week):
+    write("worksheet.csv", WORKSHEET.replace(",10,", ",100,"))
+    add_to_zip("Student One_1_assignsubmission_file/sums.ipynb", notebook(RIGHT))
+    assert "nothing to upload yet" in week("sums all.zip --gradebook worksheet.csv", 2)
+    assert not Path("graded/sums/gradebook.csv").exists()
+
+
+@pytest.mark.slow
 def test_marks_count_without_a_semester_file_or_a_gradebook(week):
     Path("semester.toml").unlink()
     command = "sums in --assignment own/sums.ipynb"
