@@ -95,3 +95,8 @@ def test_a_fault_without_words_for_the_views_gets_its_own_sentences(monkeypatch:
 
 def test_every_assumption_that_a_verb_can_name_exists_and_is_broken_by_one() -> None:
     assert all(getattr(assumptions, name).verbs for name in get_args(AssumptionName))
+
+
+def test_a_verb_can_name_every_assumption() -> None:
+    defined = {name for name, value in vars(assumptions).items() if isinstance(value, assumptions.Assumption)}
+    assert defined == set(get_args(AssumptionName))
