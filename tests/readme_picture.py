@@ -9,13 +9,15 @@ from playwright.sync_api import sync_playwright
 
 from dslab import Lab, at
 from dslab.authoring.parts import parts_in
-from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, sample_files
+from dslab.demo import cli as demo
+from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, REPORTS, sample_files
 from dslab.protocols import chord, kafka, raft, transfer
 from dslab.week import cli as week
 from tests.browser import proof_sheets
 from tests.browser.beside_python import answer, show
 from tests.browser.conftest import CHROMIUM, FLAGS
 from tests.browser.edits import LIFTING, lift_head, message_on_lanes
+from tests.browser.marking import Marker
 from tests.browser.perform_steps import Student
 from tests.browser.step_gestures import GESTURES
 from tests.places import ROOT
@@ -24,6 +26,8 @@ PICTURE = ROOT / ".readme/lab.gif"
 PROOF, PROOF_SIZE = ROOT / "dslab/docs/pictures/proof.png", {"width": 1100, "height": proof_sheets.HEIGHT}
 LESSON = ROOT / "dslab/docs/pictures/lab.png"
 ANSWERS = ROOT / "dslab/docs/pictures/first-answers.png"
+FRONT_PAGE = ROOT / "dslab/docs/pictures/reports-front-page.png"
+MARKING_PAGE = ROOT / "dslab/docs/pictures/marking-page.png"
 WIDTH, HEIGHT, MOST_BYTES = 1000, 522, 2_000_000
 FRAME_MS, READING_MS, LAST_MS = 90, 800, 2200
 DRAWN = "() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))"
@@ -175,6 +179,20 @@ def write_answers(browser):
     photograph(page).quantize(dither=Image.Dither.NONE).save(ANSWERS, optimize=True)
 
 
+def write_reports(browser, reports):
+    """Photograph the front page of the sample class's reports, and its answer with a sketch on the marking page."""
+    page = browser.new_page(viewport={"width": 900, "height": 754})
+    page.goto((reports / "index.html").as_uri())
+    photograph(page).quantize(dither=Image.Dither.NONE).save(FRONT_PAGE, optimize=True)
+    page = browser.new_page(viewport={"width": 1280, "height": 620})
+    marker = Marker(page, reports / "by-hand.html", "lecturer")
+    for _ in range(5):
+        if not page.locator("#text img").count():
+            marker.press("ArrowRight")
+    marker.press("1 2 3")
+    photograph(page).quantize(dither=Image.Dither.NONE).save(MARKING_PAGE, optimize=True)
+
+
 def main():
     frames, durations = [], []
     with sync_playwright() as playwright:
@@ -182,6 +200,9 @@ def main():
         write_proof(browser)
         write_lesson(browser)
         write_answers(browser)
+        with TemporaryDirectory() as sample:
+            assert demo.main([sample, "--no-browser"]) == 0
+            write_reports(browser, Path(sample, REPORTS))
         page = browser.new_page(viewport={"width": WIDTH, "height": HEIGHT})
         for duration in late_commit(page):
             page.evaluate(DRAWN)
