@@ -17,7 +17,7 @@ _OPTIONS = {  # shown for the first piece of work of each kind
                                                 "times, and distinguishes students who share a name"],
     "project": ['# teams = "teams.csv"               # columns "student" and "team", unless the class list has a '
                 '"Team" column'],
-    "midterm": ['# strike = ["3b"]'],
+    "midterm": ['# strike = ["TEMPLATE:b"]           # to strike out a faulty task, copy its name from parts.csv'],
 }
 
 

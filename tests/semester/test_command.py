@@ -145,6 +145,14 @@ def test_the_new_file_is_the_module_and_runs_at_once():
     assert main(["--out", "OUT"]) == 0 and (table()[0]["total"], table()[0]["grade"]) == ("80.0", "B")
 
 
+def test_the_new_file_strikes_out_a_part_by_its_template():
+    """A position such as 3b is refused if the question comes from several templates."""
+    assert main(["--new"]) == 0
+    (line,) = re.findall(r"(?m)^# (strike = .*)", Path("semester.toml").read_text("utf-8"))
+    assert tomllib.loads(line) == {"strike": ["TEMPLATE:b"]}
+    assert "parts.csv" in line
+
+
 @pytest.mark.parametrize(("final", "result"), [(0, "failed"), (39, "failed"), (40, "passed")])
 def test_homework_alone_does_not_pass(final, result):
     def as_table(found):
