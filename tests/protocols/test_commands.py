@@ -11,7 +11,7 @@ import warnings
 import pytest
 
 import dslab.protocols
-from dslab import Lab, Node, System, at, explore, find_failure, simulate
+from dslab import Lab, Node, System, at, check_history, check_trace, explore, find_failure, linearizable, simulate
 from dslab.commands.main import main
 from dslab.lessons import whole_quorum
 from dslab.lessons.whole_raft import cluster as whole_raft
@@ -182,6 +182,23 @@ def test_code_gets_one_warning_at_its_line_with_what_was_meant(door):
     assert '"x=5"' in str(seen[0].message)
     if door in ("list", "function", "explore"):
         assert str(seen[0].message) in result.text
+
+
+CHECKERS = {
+    "history": lambda trace: check_history(trace),
+    "property": lambda trace: check_trace(trace, [linearizable()]),
+}
+
+
+@pytest.mark.parametrize("checker", CHECKERS)
+@pytest.mark.parametrize(("write", "warnings_due"), [("x = 5", 1), (" x=5", 1), ("x=5", 0), ("my song=a b", 0)])
+def test_the_checker_warns_of_a_space_beside_a_key_whoever_wrote_the_class(checker, write, warnings_due):
+    class Own(raft.Server):
+        pass
+
+    trace = simulate(System(Own, 3, clients=1), seed=1, schedule=[at(0, "request", command=write)], until=10)
+    _, seen = caught(lambda: CHECKERS[checker](trace))
+    assert ['a different key from "x"' in str(warning.message) for warning in seen] == [True] * warnings_due
 
 
 def test_a_warning_leaves_the_run_as_it_is():

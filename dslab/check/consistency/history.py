@@ -248,6 +248,9 @@ def parsed(command: Any) -> tuple[str, Any, Any]:
     if signs is None:
         return "read", command, None
     key, sign, rest = signs.groups()
+    if sign != ":" and key != key.strip():
+        warn_user(f'a command writes to "{key:.40}", which the consistency checker treats as a different key from '
+                  f'"{key.strip():.40}"; remove the spaces around the key and the "{sign}"')
     if sign == ":":
         before, arrow, after = rest.partition(">")
         if not arrow:
