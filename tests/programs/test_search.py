@@ -9,6 +9,7 @@ from dslab.check.liveness.end_of_faults import repairs
 from dslab.check.random_faults import ALL_KINDS
 from dslab.programs import cluster, why_not_virtual
 from dslab.programs.bodies import SERVICES
+from dslab.programs.search.nemesis import reads_after
 from dslab.programs.search.runs import ProgramSearch
 from tests.programs.cases import RIGHT, Case
 
@@ -85,6 +86,23 @@ def test_a_program_may_recover_slowly_but_not_stay_stuck(seconds, result):
 
 def test_a_given_workload_replaces_the_requests():
     assert find_failure(in_memory(), runs=3, workload=["read {n}"]).passed
+
+
+def test_the_keys_of_a_given_workload_are_read_back():
+    assert find_failure(in_memory(), runs=4, workload=["write 1 {n}"]).verdict.title == "Linearizable"
+
+
+@pytest.mark.parametrize(
+    ("workload", "sent", "reads"),
+    [
+        ("lin-kv", ["write 7 1", "cas 2 0 1", "read 7"], ["read 7", "read 2"]),
+        ("txn-list-append", ["txn r 3, append 4 1", [["append", 5, 2]]], ["txn r 3, r 4, r 5"]),
+        ("txn-rw-register", [], []),
+        ("kafka", ["send a 1"], []),
+    ],
+)
+def test_the_last_reads_cover_each_key_once(workload, sent, reads):
+    assert reads_after(workload, sent) == reads
 
 
 def test_faults_spare_clients_and_services_and_all_end():

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 from itertools import permutations
 from random import Random
@@ -14,6 +15,7 @@ from dslab.sim.records import Records
 from dslab.sim.topology import covers
 
 from ..bodies import SERVICES
+from ..workloads.commands import request
 from ..workloads.generators import Keys, Mix, commands
 from .timers import trigger_of
 
@@ -39,11 +41,23 @@ class Requests:
 
     def last_reads(self) -> list[str]:
         """Returns the commands that read every key, if the workload has keys."""
-        if self.mix.workload == "lin-kv":
-            return [f"read {key}" for key in self.keys.writes]
-        if self.mix.workload.startswith("txn"):
-            return ["txn " + ", ".join(f"r {key}" for key in self.keys.writes)]
-        return [next(self._commands)]
+        return _reads_of(self.mix.workload, self.keys.writes) or [next(self._commands)]
+
+
+def reads_after(workload: str, sent: Iterable[object]) -> list[str]:
+    """Returns the commands that read every key that these commands name, if the workload has keys."""
+    bodies = [request(workload, command)[0] for command in sent]
+    keys = [body["key"] for body in bodies if "key" in body]
+    keys += [key for body in bodies for _, key, _ in body.get("txn", ())]
+    return _reads_of(workload, dict.fromkeys(keys))
+
+
+def _reads_of(workload: str, keys: Collection[int]) -> list[str]:
+    if workload == "lin-kv":
+        return [f"read {key}" for key in keys]
+    if workload.startswith("txn") and keys:
+        return ["txn " + ", ".join(f"r {key}" for key in keys)]
+    return []
 
 
 class ProgramNemesis(Nemesis):

@@ -32,7 +32,7 @@ from ..limits import START_EVENTS
 from ..workloads.clients import Asker
 from ..workloads.judges import answered, operations_of, too_few
 from ..workloads.properties import EACH_ANSWER
-from .nemesis import ProgramNemesis, Requests, handovers, without_services
+from .nemesis import ProgramNemesis, Requests, handovers, reads_after, without_services
 from .timers import periods
 
 KINDS: tuple[Kind, ...] = ("request", "crash", "restart", "reboot", "partition", "heal", "loss")
@@ -116,6 +116,8 @@ class ProgramSearch(Search):
             sim.plan(action)
         if isinstance(commands, Requests) and "request" in self.kinds:
             self._read_back(nemesis, commands.last_reads())
+        elif self.given_workload and (reads := reads_after(self.workload, (entry["command"] for entry in sim.history))):
+            self._read_back(nemesis, reads)
         if self.converges or len(sim.history) > EACH_ANSWER:  # then the last verdict waits for the clients' end
             sim.run(max(self.end, sim.now_us / 1000 + self.client.patience), _clients_have_finished)
         sim.run(sim.now_us // 1000 + (self.system.patience if self.system.after_faults else 1))
