@@ -127,7 +127,8 @@ def _add_ours(add: Callable[..., Any]) -> None:
     add("--json", action="store_true", help="print one JSON object instead of the report")
     add("--fault", type=_fault, action="append", default=[], metavar="FAULT",
         help=f"inject a specific fault instead of using --nemesis, with its start and end in ms: {EXAMPLES}; may be "
-             "repeated")
+             "repeated. `one-way` drops only the messages from the first side to the second. In a `ring`, each server "
+             "reaches just enough of the others to form a majority with them")
     add("--torn-writes", action="store_true", help="allow a truncation, or part of an unsynced write, to survive a "
                                                    "kill")
     add("--twice", action="store_true", help="run each seed twice, and warn if the two runs differ")
