@@ -42,13 +42,15 @@ def as_run(source: Source, cell: SourceCell) -> SourceCell:
 def _with_last_value_asserted(text: str, last: ast.stmt) -> str:
     """A last value of False fails a check, but inside a `with` statement nobody would see that value."""
     code = ast.get_source_segment(text, last) or ""
-    if not isinstance(last, ast.Expr):
+    if not isinstance(last, ast.Expr) or isinstance(last.value, ast.Tuple):
         return text
     if isinstance(last.value, ast.Call) and code.startswith(("print(", "display(", "dslab.")):
         return text
     start = text.index(code, sum(len(line) + 1 for line in text.split("\n")[: last.lineno - 1]))
     before, after = text[:start], text[start + len(code) :]
-    return f"{before}assert {code if is_bare_test(last) else f'({code}) is not False'}{after}"
+    # numpy's False would pass `is not False`, and a student may have defined `repr`.
+    is_not_false = f'"{{!r}}".format({code}) not in ("False", "np.False_")'
+    return f"{before}assert {code if is_bare_test(last) else is_not_false}{after}"
 
 
 def _minds_stubs(node: ast.AST) -> bool:

@@ -3,6 +3,7 @@
 import json
 import subprocess
 import sys
+from contextlib import nullcontext
 
 import nbformat
 import pytest
@@ -11,6 +12,7 @@ from jupyter_client.manager import start_new_kernel
 from dslab.authoring import cli
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import read_source
+from dslab.check.exercises.feedback import CheckFailed
 from dslab.grading import release
 from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
@@ -142,7 +144,25 @@ def test_only_a_check_that_handles_the_stub_itself_stays_unwrapped(tmp_path, res
 @pytest.mark.parametrize("last", ["dslab.simulate(system).time == 5", "dslab.explore(system).passed"])
 def test_a_last_value_is_asserted_even_if_it_begins_with_the_packages_name(tmp_path, last):
     check = student_notebook(written(tmp_path, f"Greeter\n{last}")).cells[-1].source
-    assert check.splitlines()[-1].strip() in (f"assert {last}", f"assert ({last}) is not False")
+    assert check.splitlines()[-1].strip().startswith((f"assert {last}", f'assert "{{!r}}".format({last}) not in'))
+
+
+@pytest.mark.parametrize(
+    ("last", "passes"),
+    [
+        ("all([1, 0])", False),
+        ("numpy.all([1, 0])", False),
+        ("numpy.all([1, 1])", True),
+        ("numpy.zeros(2)", True),
+        ("[].sort()", True),
+        ("str(False)", True),
+        ("False, False", True),
+    ],
+)
+def test_only_a_last_value_of_pythons_or_numpys_false_fails_a_check(tmp_path, last, passes):
+    check = student_notebook(written(tmp_path, f"True\nimport numpy\n{last}")).cells[-1].source
+    with nullcontext() if passes else pytest.raises(CheckFailed, match="does not hold"):
+        exec(check, {})
 
 
 TIMED = SOURCE.replace("# # Greetings", "# ### Exercise: greet (20 minutes)")
