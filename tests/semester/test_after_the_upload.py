@@ -301,7 +301,7 @@ def test_edited_gradebook(lecturer):
 
 def test_out_of_100(lecturer, hw1):
     lecturer.download_table(hw1, most=100)
-    said = lecturer.run("week", "hw1", "hw1.zip").said
+    said = lecturer.run("week", "hw1", "hw1.zip", may_refuse=True).said
     assert "out of 100" in said and "gradebook.csv" not in said and not Path("reports/hw1/gradebook.csv").exists()
 
 
