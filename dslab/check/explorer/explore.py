@@ -79,8 +79,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
     Args:
         system: the system to explore. Its delays are ignored, but a `fifo` network still delivers messages in order.
         requests: dicts such as {"command": "x=1", "to": "n1", "client": "c1"}. Each client sends its own in order.
-        timeouts: how many timers may expire. Pass a total, {timer: number} for a limit per timer, or None for no limit.
-            Timers with arguments, such as `("retry", peer)`, count together under their name.
+        timeouts: how many timers may expire. Pass a total, {name: number} for a limit per name, or None for no limit.
         crashes, restarts, losses, duplicates: the maximum number of each of these faults in one run.
         joins: which absent servers may join, each once and at any time, such as {"node": "n4", "to": "n1"}.
         traitors: maps each Byzantine node to its lies, each a dict of message fields and their false values. For each

@@ -55,8 +55,6 @@ def find_failure(
             says who asks whom. By default, the protocol's standard requests, or else ["x={n}", "x"].
         cases: known runs, which are tried first.
         events: the maximum number of events, in each run and in all runs together. Shortening may use as many again.
-            A run with faults is limited to the largest of 20,000 events, 20 times the events of the run without faults,
-            and its share of `events`.
         shorten: False returns the failing run as it was found.
         progress: False hides the progress reports. If you pass a function, it is called with each report's text.
 
@@ -64,7 +62,6 @@ def find_failure(
         A result whose `passed` and truth value say whether the system passed. A notebook shows its `text` and `lab()`.
         `case` is the failing run, or the first run that could not be judged, and `verdict` says what is wrong in it.
         `system` is your system with the standard properties added, and `runs` counts the runs that were tried.
-        `silence` names a request that went unanswered without any fault, if there was one and no run failed.
         If you press Ctrl-C, the result holds what was found so far.
 
     Raises:
