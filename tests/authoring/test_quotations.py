@@ -7,6 +7,7 @@ from dslab.authoring.new_part import write_new_part
 from dslab.authoring.parts import parts_of
 from dslab.authoring.quotations import stale_quotations
 from dslab.authoring.source import read_source
+from dslab.publishing.notes.excerpts import lesson
 from tests.sections import shipped_sources
 
 LESSON = """\
@@ -79,3 +80,9 @@ def test_build_warns_and_still_writes_the_notebook(tmp_path, capsys):
     assert cli.main(["11-own", "--notebooks", str(tmp_path)]) == 0
     assert 'no longer says "Above, n1"' in capsys.readouterr().err
     assert (tmp_path / "11-own.ipynb").is_file()
+
+
+def test_a_table_of_settings_alone_keeps_the_explanation(tmp_path):
+    (part,) = parts_of(section_with(tmp_path, 'reword = ["n2 waits → the backup waits"]'))
+    (passage,) = lesson(part)["How it works"]
+    assert passage.endswith("n1 is the *primary*, and the backup waits until it fails.")

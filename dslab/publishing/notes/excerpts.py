@@ -73,8 +73,8 @@ def opening(part: Part) -> str:
 def lesson(part: Part) -> dict[str, list[str]]:
     """The chosen passages by their headings, and last the summary."""
     text = lesson_text(part)
-    if not choices(part).keys:
-        explained = paragraphs(FOLDED.sub("", "\n\n".join(part.texts("explain"))))
+    if not chosen_passages(part):
+        explained = paragraphs(reworded(part, [FOLDED.sub("", one) for one in part.texts("explain")]))
         chosen = {"How it works": [one for one in explained if one[0] != "#" and not _NOTEBOOK.search(one)]}
     else:
         chosen = {heading: [one if one.startswith((QUESTION, DRAWING, OUTPUT)) else on_paper(passage(text, one))
