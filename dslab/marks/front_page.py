@@ -102,7 +102,7 @@ def _rows(
                 row["student"] = str(match.rows)
             elif ANONYMOUS.search(name):  # nobody can rename these after their students
                 row |= {"is_unknown": False, "is_anonymous": True}
-            if any(is_test_student(settled.roster, place) for place in match.rows):
+            if settled.is_set_aside(name) or any(is_test_student(settled.roster, place) for place in match.rows):
                 row |= {"state": "does not count", "is_unknown": False}
         if row["state"] == "final" and {"on_paper", "problem"} <= row.keys() and "added" not in row:
             row["state"] = "no hand-in"

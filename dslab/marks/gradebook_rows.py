@@ -149,6 +149,11 @@ class Settled:
         """What the platform says of each hand-in."""
         return self.matching.origins
 
+    def is_set_aside(self, name: str) -> bool:
+        """Tell whether `owners` gives a hand-in to nobody. Only the semester's own roster knows, not the gradebook."""
+        course = self.moved_from[0] if self.moved_from else self.roster
+        return course.owners.get(name) == []
+
     def is_canvas_group(self, name: str) -> bool:
         """Tell whether Canvas named a hand-in after something other than one of its students."""
         return self.matching.is_canvas_group(name)

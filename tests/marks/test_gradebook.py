@@ -93,7 +93,8 @@ def test_nobody_gets_anybody_elses_points():
     filled, notes = fill_gradebook(text, results, "points")
     assert filled == text
     assert notes == [
-        "ben and ben@x: these hand-ins match the same student, so none counts yet.",
+        "ben and ben@x: these hand-ins match the same student, so none counts yet; set aside each one that should not "
+        'count with `owners."NAME" = ""` in the work\'s entry, where NAME is its file or folder.',
         "cleo: the hand-in could not be graded (the file is empty).",
         'the hand-in "nobody" is from somebody who could not be identified; name the student under `owners`, or use "" '
         "if they are not in the class.",

@@ -2,6 +2,7 @@
 
 import shutil
 import sys
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -81,6 +82,20 @@ def test_another_assignments_worksheet_leaves_no_total_in_the_feedback():
     name = moodle("Ben Roth", 2)
     assert marks([hand_in(name, 10, 10)], 'worksheet = "sheet.csv"') == scores("hw") == {}
     assert feedback("hw", name) is None
+
+
+def test_a_notebook_by_mail_replaces_an_upload_that_is_set_aside(capsys):
+    worksheet("sheet.csv", (1, "Anna Ek", "anna", ON_TIME), (2, "Ben Roth", "ben", ON_TIME), most=20)
+    upload, sheet = moodle("Ben Roth", 2), 'worksheet = "sheet.csv"\n'
+    hand_ins = [hand_in(moodle("Anna Ek", 1), 10, 10), hand_in(upload, 10, 0), hand_in("ben", 10, 10)]
+    assert marks(hand_ins, sheet) == {"anna": 20}
+    assert 'owners."NAME" = ""' in "".join(capsys.readouterr())
+    assert marks(hand_ins, sheet + f'owners."{upload}" = ""') == {"anna": 20, "ben": 20}
+    said = "".join(capsys.readouterr()) + Path("hw/index.html").read_text(encoding="utf-8")
+    assert "no gradebook row matches" not in said and "no unique matching" not in said
+    assert "left out of the feedback zip" in said
+    with zipfile.ZipFile("hw/moodle-feedback.zip") as returned:  # Ben's old page shows 10 points, but he has 20
+        assert [name.partition("_")[0] for name in returned.namelist()] == ["Anna-Ek"]
 
 
 def test_a_replaced_hand_in_leaves_no_page_behind():

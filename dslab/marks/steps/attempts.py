@@ -62,7 +62,11 @@ def _is_one_student(row: int, graded: Sequence[Entry], matching: Matching, log: 
     if len({matching.matches[hand_in["name"]].student for hand_in in graded}) == 1:
         return True
     both = " and ".join(visible(hand_in["name"], 120) for hand_in in graded)
-    log.doubts.raise_doubt("whose", [row], f"{both}: these hand-ins match the same student, so none counts yet.")
+    detail = (
+        f"{both}: these hand-ins match the same student, so none counts yet; set aside each one that should not count "
+        'with `owners."NAME" = ""` in the work\'s entry, where NAME is its file or folder.'
+    )
+    log.doubts.raise_doubt("whose", [row], detail)
     return False
 
 

@@ -23,6 +23,8 @@ def row_doubts(settled: Settled) -> Iterator[Doubt]:
     graded = {settled.matches[name].student for name, hand_in in settled.hand_ins.items() if has_points(hand_in)}
     for name, hand_in in settled.hand_ins.items():
         match = settled.matches[name]
+        if settled.is_set_aside(name):
+            continue
         if has_points(hand_in):
             yield from _unmatched(hand_in, settled)
         elif not any("problem" in settled.doubts.holding(row) for row in match.rows):  # that hold names the cause
