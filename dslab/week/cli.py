@@ -36,7 +36,9 @@ from dslab.week.summary import print_summary
 from dslab.week.trust import lies_in, refuse_handed_in, refuse_unpacked
 
 _SEMESTER = Path("semester.toml")
-_NAME_THE_EXAMS = "name the folder of the exams under `assignment` in the semester file, or pass it with --assignment"
+_NAME_THE_EXAMS = (
+    "pass a --semester file that names the folder of the exams under `assignment`, or pass the folder with --assignment"
+)
 _NO_NOTEBOOKS = {
     "design-project": "use `project --teams`; see dslab/docs/project.md",
     **dict.fromkeys(("midterm", "final", "quiz"), _NAME_THE_EXAMS),
