@@ -142,6 +142,7 @@ def test_a_student_who_strays_on_a_phone_with_a_late_kernel(page: Page):
     lab.locator(FOLLOWER).first.click()
     for key in ("k", "End", " ", "?", "t"):
         page.keyboard.press(key)
+    expect(lab.locator(".ds-guide-card").get_by_text("This key works once all controls are shown.")).to_be_visible()
     reads(lab, f"{other} is a follower. The leader wears the crown.", "Click the leader.")
     lab.locator(LEADER).dblclick()
     item(lab, "Cut off").click(force=True)

@@ -9,6 +9,8 @@ import { fittingCase, followingStep, serversByName } from "./steps.js";
 const HINT_AFTER_MS = 10_000;
 const SHORTEST_SPAN_US = 200_000;
 const LAST_PLAY_US = 300_000;    // how long the consequence of the last task plays
+const READING_KEYS = ["?", "t", "l", "w"];      // legend, table, log and the whole window
+const KEYS_LATER = "This key works once all controls are shown.";
 
 /**
  * @param {Context} ctx
@@ -118,7 +120,7 @@ function createGuide(ctx, root, { model, controls, stage, save, headline, light 
     ctx.select(store.selection);
   }
 
-  // The keys of controls that have not appeared yet do nothing.
+  // The keys of controls that have not appeared yet do nothing. Those that help a reader say so.
   function onKey(event) {
     const { key, target } = event;
     awaitHint();
@@ -130,6 +132,7 @@ function createGuide(ctx, root, { model, controls, stage, save, headline, light 
       event.preventDefault();
       loop.toggle();
     }
+    if (READING_KEYS.includes(key.toLowerCase()) && !event.ctrlKey && !event.metaKey && !event.altKey) view.explainKeys();
     const control = { " ": "play", Home: "timeline", End: "timeline" }[key];
     const shortcut = event.ctrlKey || event.metaKey ? key.toLowerCase() === "z" : key.length === 1;
     if (control ? !shows.includes(control) : shortcut) event.stopPropagation();
@@ -205,6 +208,7 @@ function createGuideView(doc, count, { leave, save }) {
   const marks = Array.from({ length: count }, () => h(doc, "i", { "aria-hidden": "true" }));
   const progress = h(doc, "p", { class: "ds-guide-steps" }, place, marks);
   const timers = h(doc, "p", { class: "ds-guide-timers" });
+  const keys = h(doc, "p", { class: "ds-guide-steps", hidden: true }, KEYS_LATER);
   const live = h(doc, "div", { class: "ds-vh", role: "status" });
   const grow = button("ds-solid", leave, "Show all controls");
   const skip = button("ds-lab ds-out", leave, "All controls");
@@ -222,6 +226,11 @@ function createGuideView(doc, count, { leave, save }) {
     grow.hidden = at < count;
   }
 
+  function explainKeys() {
+    keys.hidden = false;
+    setText(live, KEYS_LATER);
+  }
+
   /** Marks a word of the task, or none. */
   function mark(word) {
     const text = asked.textContent;
@@ -230,8 +239,8 @@ function createGuideView(doc, count, { leave, save }) {
   }
 
   return {
-    head: h(doc, "div", { class: "ds-guide" }, sentence, h(doc, "div", { class: "ds-guide-card" }, asked, progress, grow), timers, live),
-    foot: h(doc, "div", { class: "ds-guide-foot" }, saveButton, skip), live, grow, draw, mark,
+    head: h(doc, "div", { class: "ds-guide" }, sentence, h(doc, "div", { class: "ds-guide-card" }, asked, progress, keys, grow), timers, live),
+    foot: h(doc, "div", { class: "ds-guide-foot" }, saveButton, skip), live, grow, draw, mark, explainKeys,
   };
 }
 
