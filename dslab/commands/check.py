@@ -18,6 +18,7 @@ from dslab.common.outputs import OutputError, check_file, marked, write_file
 SHOWN = 12          # operations of an order that are printed
 LONGEST = 400       # characters of an error
 LABEL = 44          # characters before the bars of a chart
+OTHER_PICTURES = (".png", ".jpg", ".jpeg", ".gif", ".webp", ".pdf")     # no viewer opens SVG under these names
 
 
 def build_parser() -> Parser:
@@ -185,6 +186,9 @@ def main(argv: Sequence[str]) -> int:
     try:
         if chosen.picture is not None:
             check_file(chosen.picture, **rules)
+            if Path(chosen.picture).suffix.lower() in OTHER_PICTURES:
+                raise WrongArgumentError(f"{chosen.picture} cannot be written, because the picture is SVG: specify a "
+                                         "name that ends in .svg")
         with uncollected():
             history = read(chosen)
             verdict = judged(history.found, history.operations, history.form, chosen.model, chosen.consistency,

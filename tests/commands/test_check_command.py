@@ -65,6 +65,12 @@ def test_a_violation_as_a_picture(history, tmp_path, capsys):
     assert status == 0 and not missing.exists() and "there is no violation to draw" in out
 
 
+@pytest.mark.parametrize("name", ["wrong.png", "wrong.PDF"])
+def test_a_picture_is_not_written_under_the_name_of_another_format(history, tmp_path, capsys, name):
+    status, _, err = run(capsys, "register", history(), "--picture", str(tmp_path / name))
+    assert status == 2 and "ends in .svg" in err and not (tmp_path / name).exists()
+
+
 def test_ok_gives_an_order(history, capsys):
     file = history(STALE.replace(":value 0", ":value 1"))
     status, out, _ = run(capsys, "register", file, "--format", "knossos", "--json")
