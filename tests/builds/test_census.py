@@ -93,7 +93,8 @@ def test_a_shipped_check_without_its_cases_is_reported(monkeypatch):
     monkeypatch.setenv(GRADING, "1")
     monkeypatch.setenv(HIDDEN_CHECK, "1")
     monkeypatch.setattr("gc.freeze", lambda: None)
-    monkeypatch.setattr(steps, "CASES", [case for case in steps.CASES if case.name != "helper-crash"])
+    crashes = ("helper-crash", "first-unanswered")  # in which a server must go on helping after another has crashed
+    monkeypatch.setattr(steps, "CASES", [case for case in steps.CASES if case.name not in crashes])
     [verdicts] = [survey(*exercise) for exercise in all_exercises(["ask-helpers"])]
     [problem] = problems("ask-helpers", verdicts, tomllib.loads(REASONS.read_text("utf-8"))["ask-helpers"])
     assert tomllib.loads(problem) == {

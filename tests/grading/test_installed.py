@@ -80,7 +80,7 @@ def test_grade_does_not_start_without_haproxy(capsys):
 def test_an_author_and_a_student_are_told_what_is_left_out(capsys):
     assert building.main(["--notebooks", "."]) == building.main(["--notebooks", ".", "--check"]) == 0
     assert "form-text was not verified, because HAProxy is not installed" in capsys.readouterr().out
-    assert main(["in/anna.ipynb"]) == 0
+    assert main(["in/anna.ipynb", "--allow-reduced"]) == 0
     assert "The form: not run, because HAProxy is not installed" in capsys.readouterr().out
 
 

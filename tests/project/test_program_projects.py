@@ -115,7 +115,8 @@ def test_a_class_in_go_and_javascript_is_judged_from_zip_files(tmp_path):
         shutil.make_archive(tmp_path / "teams" / name, "zip", PROGRAMS, name)
     new_project(tmp_path / "teams" / "broken", "list", language="go")
     (tmp_path / "teams" / "broken" / "server" / "more.go").write_text("package main\nvar x int = y")
-    assert main([str(tmp_path / "teams"), "--teams", "--seed", "1", "--out", str(tmp_path / "out")]) == 0
+    flags = ["--teams", "--marking", "1", "--seed", "1", "--out", str(tmp_path / "out")]
+    assert main([str(tmp_path / "teams"), *flags]) == 0
     broken, *others = json.loads((tmp_path / "out" / "results.json").read_text("utf-8"))["hand_ins"]
     assert "undefined: y" in broken["problem"] and len(others) == 2
     assert all(one["points"] > 0 and "does not hold" not in str(one["findings"]) for one in others)
