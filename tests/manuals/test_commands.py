@@ -470,9 +470,10 @@ def test_model_answers_are_given_out_and_withdrawn(tmp_path, monkeypatch):
 @needs_sandbox
 def test_a_whole_course_is_built_and_proved():
     small_course()
-    module, lesson = authors_page.FILES.values()
-    write("notebooks/workshops/questions/ring_election.py", module)
-    write("notebooks/source/workshops/ring.py", lesson)
+    assert main([*authors_page.START, "--notebooks", "example/notebooks"]) == 0
+    module, lesson = (Path("example", name) for name in (authors_page.MODULE, authors_page.SOURCE))
+    write("notebooks/workshops/questions/ring_election.py", module.read_text("utf-8"))
+    write("notebooks/source/workshops/ring.py", lesson.read_text("utf-8"))
     dslab("build")
     assert {path.stem for path in Path("notebooks/workshops").glob("*.ipynb")} == {"my-topic", "ring"}
     dslab("build --check")
