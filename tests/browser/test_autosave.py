@@ -140,3 +140,42 @@ def test_a_file_that_changed_on_disk_stays_until_the_student_chooses(page: Page,
         page.wait_for_function(IS_SAVED)
         assert answer_on_disk(course) == WRONG
         expect(notice).to_have_count(0)
+
+
+def test_after_cancel_the_notice_stays_and_no_timer_opens_the_dialog(page: Page, course: Path):  # noqa: F811
+    file = course / "notebooks" / f"{FIRST}.ipynb"
+    notice = page.locator(".Toastify__toast", has_text="has changed on disk")
+    dialog = page.locator(".jp-Dialog")
+    editor = page.locator('.jp-Cell:has-text("def echo_back") .cm-content').first
+    with day(course) as address:
+        page.clock.install()
+        open_notebook(page, address.format(FIRST))
+        page.evaluate(GO_TO, {"path": f"{FIRST}.ipynb", "cell": "start-echo-exercise"})
+        theirs = file.read_bytes().replace(b"# Start here", b"# Begin here")
+        file.write_bytes(theirs)
+        editor.click()
+        page.keyboard.type(" # one")
+        page.clock.fast_forward(10_000)
+        notice.get_by_role("button", name="Choose which version to keep").click()
+        dialog.get_by_role("button", name="Cancel").click()
+        expect(notice).to_have_count(1)
+
+        # A student who hides the notice gets it back with the next attempt to save, and can type on.
+        notice.get_by_title("Hide notification").click()
+        expect(notice).to_have_count(0)
+        editor.click()
+        page.keyboard.type(" two")
+        page.clock.fast_forward(121_000)
+        expect(notice).to_have_count(1)
+        page.keyboard.type(" three\n")
+        expect(editor).to_contain_text("two three")
+        expect(dialog).to_have_count(0)
+        assert file.read_bytes() == theirs
+
+        page.evaluate(f"() => {CONTEXT}.revert()")
+        expect(notice).to_have_count(0)
+        page.evaluate(TYPE, "# typed after reloading")
+        page.clock.fast_forward(10_000)
+        page.wait_for_function(IS_SAVED)
+        assert answer_on_disk(course) == "# typed after reloading"
+        assert b"# Begin here" in file.read_bytes()

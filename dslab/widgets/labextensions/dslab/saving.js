@@ -1,7 +1,7 @@
 // A tab is closed without a thought, so a notebook is saved after each check, and under `dslab lab` a few seconds after typing.
 //
-// A shorter interval for JupyterLab's own autosave would not do. If the file has changed on disk, each of its saves opens a
-// dialog, in which the next Enter of somebody who is typing chooses "Overwrite".
+// If the file has changed on disk, JupyterLab's save opens a dialog, in which the next Enter of somebody who is typing chooses
+// "Overwrite". Every save therefore shows a notice instead, and only the notice's button opens that dialog.
 import { isCheck, sourceOf } from "./exercises.js";
 
 const SAVE_EVERY_MS = 5000;
@@ -72,7 +72,7 @@ class Saver {
     /** @type {Promise<unknown>} */
     this.turn = Promise.resolve();
     this.saveNow = context.save.bind(context);
-    context.save = () => this.inTurn(this.saveNow);
+    context.save = () => this.inTurn(() => this.saveUnlessChanged());
     for (const signal of [context.fileChanged, context.disposed]) signal.connect(() => this.dismissNotice());
   }
 
@@ -91,6 +91,18 @@ class Saver {
     return found.hash && seen.hash ? found.hash !== seen.hash : found.last_modified !== seen.last_modified;
   }
 
+  /** Serves every caller of the context's `save`, including JupyterLab's own autosave. */
+  async saveUnlessChanged() {
+    const isShared = this.context.model.collaborative;
+    // If the server does not answer, the save itself reports that.
+    const hasChanged = !isShared && (await this.hasChangedOnDisk().catch(() => false));
+    if (!hasChanged) return this.saveNow();
+    this.showNotice();
+    const refusal = new Error(`${this.context.path} has changed on disk`);
+    refusal.name = "ModalCancelError"; // JupyterLab opens no dialog for an error of this name
+    throw refusal;
+  }
+
   /** Saves without a question. JupyterLab reports a save that fails, and server_line.js a server that does not answer. */
   saveUnasked() {
     const { context } = this;
@@ -103,8 +115,13 @@ class Saver {
   }
 
   showNotice() {
-    const choose = () => this.context.save().catch(() => this.dismissNotice()); // after "Cancel", the notice comes again
-    this.notice ??= this.Notification.warning(
+    // An update brings back a notice that the student has hidden.
+    if (this.notice && this.Notification.update({ id: this.notice })) return;
+    const choose = () => {
+      this.dismissNotice();
+      this.inTurn(this.saveNow).catch(() => this.showNotice()); // after "Cancel", the file is still unsaved
+    };
+    this.notice = this.Notification.warning(
       `Your changes are not being saved, because ${this.context.path} has changed on disk.`,
       { autoClose: false, actions: [{ label: "Choose which version to keep", callback: choose }] },
     );
@@ -116,13 +133,16 @@ class Saver {
   }
 
   /**
-   * A failed save opens a dialog, so these saves pause until another has succeeded.
+   * A failed save opens a dialog, so these saves pause until another has succeeded or the file is reloaded.
    * @param {() => boolean} isWanted
    */
   saveRegularly(isWanted) {
     let isPaused = false;
     this.context.saveState.connect((_, state) => {
       isPaused = state !== "completed";
+    });
+    this.context.fileChanged.connect(() => {
+      isPaused = false;
     });
     const timer = setInterval(() => isWanted() && !isPaused && this.saveUnasked(), SAVE_EVERY_MS);
     this.context.disposed.connect(() => clearInterval(timer));
