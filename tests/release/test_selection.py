@@ -194,7 +194,6 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
         "LICENSE",
         "dslab/py.typed",
         "dslab/commands/nbval_notice.py",
-        "dslab/widgets/nbconvert.cfg",
         "dslab/release/selection/build_hook.py",
     ]
     root = put(

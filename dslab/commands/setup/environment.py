@@ -221,6 +221,7 @@ class Environment:
         if self.tests or not only_grows:
             self.renew_extras(list(EXTRAS) if self.tests else extras, uv)
         self.switch_off_news()
+        self.configure_pdf_export()
         made = str(version_of(self.python))
         made_from = {"fingerprint": self.fingerprint(), "root": str(self.root)}
         self.write_record("ready", owner=owner, python=made, holds=self.size, **made_from)
@@ -251,6 +252,16 @@ class Environment:
             return
         file.parent.mkdir(parents=True, exist_ok=True)
         replace_file(file, json.dumps(settings, indent=2))
+
+    def configure_pdf_export(self) -> None:
+        """Let `jupyter nbconvert` export labs to PDF without Inkscape, unless the user has settings for it."""
+        # A wheel could ship this file, but installers overwrite such files without asking.
+        file = self.venv / "etc/jupyter/jupyter_nbconvert_config.py"
+        if file.exists():
+            return
+        settings = (ROOT / "dslab/widgets/nbconvert.cfg").read_text(encoding="utf-8")
+        file.parent.mkdir(parents=True, exist_ok=True)
+        replace_file(file, settings)
 
     def empty(self) -> None:
         """Remove an environment that this module made and did not finish, or whose Python is gone."""

@@ -162,6 +162,15 @@ def test_the_news_are_switched_off_beside_the_users_settings(course):
     assert json.loads(file.read_bytes()) == {"disabledExtensions": {"mine": True, module.ANNOUNCEMENTS: True}}
 
 
+def test_the_settings_for_pdf_export_never_replace_the_users(course):
+    course.ensure()
+    file = course.venv / "etc/jupyter/jupyter_nbconvert_config.py"
+    assert "prefer_png" in file.read_text("utf-8")
+    file.write_text("# mine\n", "utf-8")
+    again(course, tests=True).ensure()
+    assert file.read_text("utf-8") == "# mine\n"
+
+
 def test_a_whole_environment_survives_a_stopped_fetch_of_uv(course, monkeypatch):
     monkeypatch.setattr(module, "working_uv", lambda: None)
     course.ensure()
