@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import IO
 
+from dslab.common.decoding import decode
 from dslab.release.selection.pdf_text import pdf_text
 
 MOST_BYTES, MOST_MEMBERS, DEEPEST = 200_000_000, 20_000, 6  # of all that is packed in one file
@@ -81,12 +82,18 @@ def _decoded(data: bytes) -> bytes:
         return b""
     if data.startswith(b"%PDF"):
         data = pdf_text(data)
-    else:
-        import ftfy
-
-        with suppress(UnicodeDecodeError):  # what is no text is searched as it is
-            data = ftfy.guess_bytes(data)[0].encode(errors="replace")
+    elif not _is_utf8(data):  # guessing takes time, and nearly all of a course's files need no guess
+        with suppress(UnicodeError):  # what is no text is searched as it is
+            data = decode(data).text.encode(errors="replace")
     return data.removeprefix(codecs.BOM_UTF8).replace(b"\0", b"")
+
+
+def _is_utf8(data: bytes) -> bool:
+    try:
+        data.decode()
+    except UnicodeDecodeError:
+        return False
+    return True
 
 
 def words_in(text: bytes) -> bytes:
