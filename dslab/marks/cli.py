@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, Protocol, cast
 
 from dslab.common.arguments import Parser
+from dslab.common.decoding import encode
 from dslab.common.outputs import Output, OutputError, check_file, write_file
 from dslab.marks.after_marking import FILES, write_after_marking
 from dslab.marks.export_record import FILE, Export, hold_waiting, unrecorded
@@ -333,7 +334,7 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     text, encoding = text_in(data := read_bytes(options.gradebook), str(options.gradebook))
     book = export.copy(options.gradebook, data)
     filled_text, settled, comparison = _upload(options, export, Book(text, book["name"]), out)
-    content = (filled_text or "").encode(encoding, "replace")
+    content = encode(filled_text, encoding) if filled_text else b""
     others = [out.path / name for name in (FILE, "grades.csv", *(f"{one}-feedback.zip" for one in PLATFORMS))]
     others += [out.path / name for name in (*FILES, front_page_in(out.path).name)]
     check_file(options.out, inputs=inputs, others=others, receipt=True, ours=lambda file: (

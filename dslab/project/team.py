@@ -9,6 +9,7 @@ from itertools import islice
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
+from dslab.common.decoding import decode
 from dslab.common.limits import DESIGN_BYTES, MB, NESTING, PROJECT_FILE_BYTES, PROJECT_FILES
 from dslab.common.pasted import parse_toml, pasted_hint
 from dslab.programs.source import MOST_BYTES, BuildError, Source, is_source
@@ -105,13 +106,12 @@ def design_of(folder: Place) -> tuple[str, tuple[str, ...]]:
         note = f"design.md is larger than {DESIGN_BYTES // MB} MB; keep pictures in separate files."
         return data.decode("utf-8", "replace"), (note,)
     try:
-        return _lines(data.decode("utf-8-sig")), ()
-    except UnicodeDecodeError:
-        import ftfy  # only here, because *Hand in* reads this file in a student's Python, which may lack it
-    try:
-        return _lines(ftfy.guess_bytes(data)[0]), ("design.md is not UTF-8 text, so some characters may look odd.",)
-    except UnicodeDecodeError:
+        design = decode(data)
+    except UnicodeError:
         return "", ("The written half was not read: design.md is not a text file; save it as UTF-8 text.",)
+    if design.encoding.startswith("utf-8"):
+        return _lines(design.text), ()
+    return _lines(design.text), ("design.md is not UTF-8 text, so some characters may look odd.",)
 
 
 def _chosen(form: dict[str, Any], field: str, choices: Sequence[Any]) -> Any:

@@ -8,6 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from dslab.common.decoding import encode
 from dslab.marks.gradebook_column import Book
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.class_list import Student
@@ -88,7 +89,7 @@ def gradebook(plan: Plan, course: Class, marks: dict[int, Mark],
             raise
         return None, []
     named = [replace(doubt, detail=f"{path.name}: {doubt.detail}") for doubt in doubts]
-    return None if filled is None else filled.encode(encoding, "replace"), named
+    return None if filled is None else encode(filled, encoding), named
 
 
 def _with_columns(plan: Plan, text: str, path: Path) -> tuple[Book, str, list[Doubt]]:

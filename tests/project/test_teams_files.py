@@ -80,8 +80,8 @@ def test_the_written_half_may_be_long_and_in_another_encoding(tmp_path, encoding
     assert team.design == text and len(team.notes) == (encoding != "utf-8")
 
 
-def test_a_student_needs_no_ftfy_for_a_written_half_in_utf_8(tmp_path, monkeypatch):
-    monkeypatch.setitem(sys.modules, "ftfy", None)
+def test_a_student_needs_no_chardet_for_a_written_half_in_utf_8(tmp_path, monkeypatch):
+    monkeypatch.setitem(sys.modules, "chardet", None)
     assert read_team(write(tmp_path, FILES | {"design.md": "Größe".encode()})).design == "Größe"
 
 

@@ -18,12 +18,11 @@ from typing import NamedTuple
 
 from dslab import extras
 from dslab.common import limits
+from dslab.common.decoding import Decoded, decode
 from dslab.marks.platforms import workbooks
 
 DELIMITERS = ("\t", ";", ",", "|")  # of two that fit equally well, the first: a comma may be part of a number or a name
 _SAMPLE = 200  # rows, by which the delimiter is chosen
-# How the letters of other code pages look in Windows-1252.
-_GARBLED = re.compile(r"[^\0-\x7f]{4}|[a-z][À-ÖØ-ÞŠŒŽŸ]|[a-z][\x80-\x9f‘‡ˆ‰¢-¬¯³¶¸¹¼-¾]\w|[a-z]‘|\b[A-Z][ŸŽ³][a-z]")
 _WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods begin, and how .xls does
 
 Rows = list[list[str]]
@@ -153,18 +152,17 @@ def is_workbook(data: bytes) -> bool:
     return data.startswith(_WORKBOOKS)
 
 
-def text_in(data: bytes, name: str) -> tuple[str, str]:
+def text_in(data: bytes, name: str) -> Decoded:
     """A file's text, and an encoding in which to write it back.
 
     Raises:
         GradebookError: it is no text.
     """
-    import ftfy  # here, because students load this module too, and their Python may lack it
-
-    with suppress(UnicodeDecodeError):
-        text, encoding = ftfy.guess_bytes(data)
-        if "\0" not in text and not is_workbook(data):
-            return text, encoding
+    if not is_workbook(data):
+        with suppress(UnicodeError):
+            decoded = decode(data)
+            if "\0" not in decoded.text:
+                return decoded
     raise GradebookError(f'{name}: this is not a plain text file; save it as UTF-8 text, or a table as "CSV UTF-8"')
 
 
@@ -234,18 +232,14 @@ def rows_in(data: bytes, name: str, fit: Callable[[Rows], int] = _about_somebody
         most: filled rows.
 
     Raises:
-        GradebookError: it can't be read, is too large, or has letters that would come out wrong.
+        GradebookError: it can't be read, or is too large.
     """
     if is_workbook(data):
         rows = _sheet(data, name, most)
     else:
-        text, encoding = text_in(data, name)
-        if start := re.match(r'\ufeff?\s*(?=\{\s*")', text):
+        text = text_in(data, name).text
+        if start := re.match(r'\s*(?=\{\s*")', text):
             return [[text[start.end():]]]
-        if not encoding.startswith("utf") and (odd := _GARBLED.search(text)):
-            line = text.count("\n", 0, odd.start()) + 1
-            raise GradebookError(f"{name}: the characters in line {line} are neither UTF-8 nor Windows-1252, and would "
-                                 'be garbled; save it as "CSV UTF-8" or as .xlsx')
         rows = table_of(text, fit, name, most).rows
         if rows and re.fullmatch("sep=.?", "".join(rows[0]), re.IGNORECASE):
             rows[0] = []
