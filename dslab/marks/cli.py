@@ -320,7 +320,8 @@ def _upload(options: argparse.Namespace, export: Export, book: Book,
         export.raise_doubts(settled, hand_ins)
         comparison.settle(settled)
     uploaded = {at for at, row in rows.items() if row in comparison.to_upload}
-    place = fill(book, column, settled, uploaded if export.last or comparison.uploads.platform else None)
+    is_compared = bool(export.last) or comparison.uploads.platform is not None
+    place = fill(book, column, settled, uploaded if is_compared else None)
     if any(doubt.kind == "other-maximum" for doubt in settled.doubts):
         return None, settled, comparison
     settled.doubts.extend(replace(doubt, rows=()) for doubt in comparison.not_uploaded())

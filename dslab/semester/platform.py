@@ -10,7 +10,7 @@ from pathlib import Path
 from dslab.common.outputs import OutputError, is_same
 from dslab.marks.export_record import Export
 from dslab.marks.holds.doubts import Doubt
-from dslab.marks.platforms.columns import column_of, is_moodles_gradebook, platform_of
+from dslab.marks.platforms.columns import column_of, lacks_points, platform_of
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError
@@ -70,6 +70,8 @@ def downloads(
             elif platform_of(book) or (is_filled and path in course.paths):
                 places = (column_of(book.written, name) for name in names if name)
                 place = next((place for place in places if place is not None), None)
+                if place is not None and lacks_points(book, place):
+                    continue
             else:
                 continue
             if place is not None:
@@ -90,11 +92,10 @@ def not_compared(source: Source, course: Class, comparison: Comparison) -> list[
         with suppress(GradebookError):
             if not (book := course.table(path)) or path.stat().st_mtime <= newest.saved:
                 continue
-            if not platform_of(book) and comparison.uploads.platform == "worksheet" and is_moodles_gradebook(book):
-                return _on_upload(
-                    f"not compared with {path.name}; export that file from Moodle in English, with the grade display "
-                    'type "Real".'
-                )
+            place = column_of(book.written, section.text("column") or source.name)
+            if place is not None and lacks_points(book, place):
+                advice = 'export that file from Moodle with the grade display type "Real"'
+                return _on_upload(f"not compared with {path.name}; {advice}.")
             if platform_of(book) not in ("", "worksheet"):
                 title = _likeliest_column(Download(path, book, course.rows_of(book), None), source.name, comparison)
                 return _on_upload(

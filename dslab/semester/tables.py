@@ -122,13 +122,12 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
     notes += upload.compare(Download(path, book.roster, found, place), for_grades, marks)
     final = {at: marks[row] for at, row in found.items() if marks[row].is_final}
     totals = {at: float(mark.total or 0) for at, mark in final.items()}
-    uploads = upload.comparisons[place].uploads
     if book.roster.worksheet.grade not in (None, place):
         notes.append(Doubt("column", (), "Moodle does not import grades from a new column of an assignment's "
                            "worksheet, so do not upload gradebook.csv; export the course gradebook and name that file "
                            "under `gradebook`."))
     else:
-        notes += book.doubts(place, column, totals, 100, is_compared=bool(uploads.platform) or not uploads.is_new)
+        notes += book.doubts(place, column, totals, 100, is_compared=True)
         if for_grades is not None:
             notes += book.ignored(for_grades)
     if any(doubt.kind == "other-maximum" for doubt in notes):

@@ -139,6 +139,7 @@ class SemesterColumn:
             "semester": Path(self.plan.section.where),
             "owners": [name for section in sections for name in section.values.get("owners", ())],
         }
+        export.semester["named_tables"] = [self.plan.section.text("class"), self.plan.section.text("gradebook")]
         if self.plan.late_days and export.rules.late_penalty:
             export.semester["has_late_days"] = True
         named = next((path for section in sections for path in section.paths("worksheet")), None)

@@ -79,7 +79,7 @@ def _parser() -> Parser:
         type=Path,
         metavar="EXPORTED.csv",
         help="the table exported from your platform (default: the work's `worksheet`, unless a newer one was passed; "
-        "else the table filled last time; else the semester file's `gradebook` or `class`)",
+        "else the table passed last time; else the semester file's `gradebook` or `class`)",
     )
     add(
         "--column",

@@ -12,11 +12,12 @@ from dslab.marks.gradebook_column import Book
 from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Held, mark_in
-from dslab.marks.platforms.roster import Roster
+from dslab.marks.platforms.roster import Roster, fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, csv_text, read_bytes, read_rows, text_in
 from dslab.marks.reports import read_results
 from dslab.marks.reports_folder import reports_folder
-from dslab.semester.people import Class
+from dslab.semester.people import Class, roster_in
+from dslab.semester.plan import Section
 from dslab.semester.rules import saved_marks
 from dslab.semester.weekly import SemesterColumn, Week, semester_of
 from dslab.week.trust import refuse_handed_in
@@ -83,12 +84,25 @@ class WeeklyExport:
         if not table or table["source"] == _STUDENTS:
             return None
         path = (self.week.reports / table["source"]).resolve()
-        if self.week.plan and is_same(path, self.week.plan.section.paths("class")[0]):
+        if self.week.plan and self._yields_to(self.week.plan.section, path):
             return None
         if not path.is_file():
             detail = f"{table['name']} is missing, so the saved copy was filled instead; pass one with --gradebook"
             self.week.notes.append(Doubt("rule", detail=detail))
         return path if path.is_file() else self.week.reports / table["copy"]
+
+    def _yields_to(self, top: Section, earlier: Path) -> bool:
+        """Tell whether the table that the semester file names now takes the place of the one that was filled last."""
+        # An export of edition 2027.5 did not record which tables the file named.
+        named_then = self.kept.last.get("named_tables", [top.text("class")])
+        if any(is_same(earlier, top.folder / name) for name in named_then if name):
+            return True
+        if not top.text("gradebook") or top.text("gradebook") in named_then:
+            return False
+        copy = self.week.reports / self.kept.last["gradebook"]["copy"]
+        book = roster_in(read_rows(copy, fit_of_headings))
+        is_worksheet = bool(book and book.participants)
+        return not is_worksheet
 
     def _can_confirm(self) -> bool:
         """Tell whether the lecturer may want to confirm a hold, for which an export must have listed the students."""

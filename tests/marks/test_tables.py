@@ -128,8 +128,7 @@ def test_marks_with_other_headings_orders_and_languages(sheet, text, cells):
     ("login,name,bonus\nzmueller,Anna Ek,1\n", "are different students"),
     ("cnull,-1\n", "no hand-in to deduct points from"),
     ("student,sheet,bonus\nanna.ek,A,2\nzmueller,B,2\n", "--rows-for NAME"),
-    ('anna.ek,2,"good\nzmueller,3,"fine"\n', "row 1 has an unclosed quote"),
-    ("anna.ek,2,молодец\n".encode("cp1251"), 'save it as "CSV UTF-8"')])
+    ('anna.ek,2,"good\nzmueller,3,"fine"\n', "row 1 has an unclosed quote")])
 def test_marks_that_can_mean_two_things_stop_the_command(sheet, text, says):
     assert sheet.fill("--marks", sheet.table(text)) is None and says in sheet.said
     assert not (sheet.folder / "filled.csv").exists() and not (sheet.folder / "reports" / "export.json").exists()

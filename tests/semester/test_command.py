@@ -118,12 +118,12 @@ def test_it_writes_neither_over_a_file_nor_into_the_reports():
 
 
 def test_the_gradebook_changes_only_in_the_final_marks():
-    book = ('\ufeffVorname;Nachname;E-Mail-Adresse;"Kurs (Punkte)";Endnote\r\nLi;Wei;li2@uni.example;1,5;\r\n'
+    book = ('\ufeffVorname;Nachname;E-Mail-Adresse;"Kurs (Punkte)";Endnote\r\nLi;Wei;li2@uni.example;-;\r\n'
             "Anna;Ek;anna@uni.example;-;\r\nBen;Roth;ben@uni.example;9,5;\r\nGus;Gone;gus@uni.example;-;\r\n")
     Path("book.csv").write_bytes(book.encode())
     reports("a", hand_in("anna", 5.25), hand_in("ben", 7, written=1))
     run('gradebook = "book.csv"\ncolumn = "Kurs"\ngrade_column = "Endnote"\n[scale]\nP = 50\nF = 0\n' + A)
-    assert Path("OUT/gradebook.csv").read_bytes().decode() == book.replace("1,5;", "0;F").replace("-;", "52,5;P", 1)
+    assert Path("OUT/gradebook.csv").read_bytes().decode() == book.replace("-;", "0;F", 1).replace("-;", "52,5;P", 1)
     assert "Li Wei (li1): no unique matching row" in page("summary") and "the cell is unchanged" in page("summary")
 
 

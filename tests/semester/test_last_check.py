@@ -66,12 +66,17 @@ def test_a_column_that_only_an_older_download_has_is_named(capsys):
     assert totals(WITH_GRADEBOOK + line)[0] is None
 
 
-@pytest.mark.parametrize("kind", ["Percentage", "Rzeczywisty"])
-def test_an_export_of_moodle_that_is_not_read_is_named(kind, capsys):
+def test_an_export_of_moodle_in_percentages_is_named(capsys):
     begin(WORKSHEET)
-    download_another(TABLES["moodle"].replace("Real", kind).format("8.00", "7.00"))
-    totals(WITH_GRADEBOOK)
+    download_another(TABLES["moodle"].replace("Real", "Percentage").format("80.00 %", "70.00 %"))
+    assert totals(WITH_GRADEBOOK)[0] == 80
     assert "a: not compared with other.csv" in capsys.readouterr().err
+
+
+def test_an_export_of_moodle_is_compared_in_any_language():
+    begin(WORKSHEET)
+    download_another(TABLES["moodle"].replace("Real", "Rzeczywisty").format("3.00", "7.00"))
+    assert totals(WITH_GRADEBOOK)[:2] == [None, 70]
 
 
 def test_only_accept_gives_the_grade_of_a_locked_row_that_no_gradebook_shows():

@@ -19,7 +19,11 @@ _ADDED = re.compile(
     r"|\s*\[[^][]*\]\s*\|\s*\d+$"  # Blackboard: "Lab 2 [Total Pts: 12 Score] |5551234"
     r"| points grade(?: <[^<>]*>)?$"  # Brightspace: "Lab 2 Points Grade <Numeric MaxPoints:12>"
 )
-# Moodle's word for a column of points, where it also exports percentages or letters.
+# In every language, Moodle heads an item "name (unit)" and an activity "Kind: name (unit)".
+_MOODLE_ITEM = re.compile(r"\([^\d()]+\)$")
+_MOODLE_ACTIVITY = re.compile(r"[^\d:]+:.*\([^\d()]+\)$")
+_UNIX_TIME = re.compile(r"\d{10}")
+# Moodle's word for a column of points. It only chooses among the columns of an item that was exported in several units.
 _POINTS = ("(real)", "(punkte)", "(brut)", "(brutes)", "(reale)", "(echt)")
 # The columns that a platform calculates, and ignores in an import. Canvas goes by these words, also in a new column.
 _CANVAS_SUMS = re.compile(r"(Current|Final) (Score|Points|Grade)")
@@ -98,12 +102,33 @@ def platform_of(book: Roster) -> str:
         return "brightspace"
     if any(map(BLACKBOARD_ID.search, headings)):
         return "blackboard"
-    return "moodle" if any(":" in heading and heading.endswith(_POINTS) for heading in headings) else ""
+    return "moodle" if _has_moodles_shape(book) else ""
+
+
+def _has_moodles_shape(book: Roster) -> bool:
+    """Tell whether a table has an activity's column, or an item's column that the time of the export follows."""
+    if any(map(_MOODLE_ACTIVITY.match, book.headings)):
+        return True
+    items = [place for place, heading in enumerate(book.headings) if _MOODLE_ITEM.search(heading)]
+    if not items or not book.students:
+        return False
+    for place in range(items[0] + 1, len(book.headings)):
+        cells = (cell_of(book.rows[row], place) for row in book.students)
+        if all(map(_UNIX_TIME.fullmatch, cells)):
+            return True
+    return False
 
 
 def is_moodles_gradebook(book: Roster) -> bool:
-    """Tell whether a table has headings such as "Assignment: Lab 2 (Real)", in any language."""
-    return platform_of(book) in ("moodle", "") and any(re.search(r":.*\(\D+\)$", name) for name in book.headings)
+    """Tell whether a table is an export of Moodle's course gradebook, in any language."""
+    return platform_of(book) == "moodle"
+
+
+def lacks_points(book: Roster, place: int) -> bool:
+    """Tell whether Moodle exported a column as percentages or letters, which cannot be compared with points."""
+    marks = {cell_of(book.rows[row], place) for row in book.students} - {"", "-"}
+    has_numbers = any(_number(mark) is not None for mark in marks)
+    return bool(marks) and not has_numbers and is_moodles_gradebook(book)
 
 
 def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], most: float | None,
@@ -125,7 +150,7 @@ def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], mos
 
     if heading != key(column) and re.search(r"\((?!\d+\))[^()]*\)$", heading) and not heading.endswith(_POINTS):
         say("was filled; make sure that it is the right one for these points.")
-    if ":" in heading and heading.endswith(_POINTS):
+    elif _MOODLE_ACTIVITY.match(heading):
         say("is from Moodle's gradebook, where an import overrides the grades, so that no worksheet can change them "
             "later; fill the assignment's grading worksheet instead.")
     if (stated := _stated_maximum(rows, place)) is not None:

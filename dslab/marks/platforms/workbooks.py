@@ -20,13 +20,22 @@ _XLSX_NUMBER = re.compile(rb'(<(?:\w+:)?c\s[^<>]*)(?<!/)(>\s*(?:<(?:\w+:)?f\b[^<
 _ODS_PERCENT = re.compile(rb'<[^<>]*office:value-type="percentage"[^<>]*>')
 
 
-def _percent_styles(styles: bytes) -> set[int]:
-    """The numbers of the cell styles of an .xlsx file that show 0.85 as 85%."""
+def _factor(code: str) -> int:
+    """Returns by how much a format with a percent sign multiplies. A sign in quotes or after a backslash is text."""
+    without_text = re.sub(r'"[^"]*"|\\.', "", code)
+    return 100 if "%" in without_text else 1
+
+
+def _percent_styles(styles: bytes) -> dict[int, int]:
+    """Returns the factor of each cell style of an .xlsx file that shows a percent sign, by the style's number."""
     root = ElementTree.fromstring(styles)
-    formats = {"9", "10"}  # built in
-    formats |= {entry.get("numFmtId", "") for entry in root.iterfind("{*}numFmts/*")
-                if "%" in entry.get("formatCode", "")}
-    return {at for at, style in enumerate(root.iterfind("{*}cellXfs/*")) if style.get("numFmtId") in formats}
+    factors = {"9": 100, "10": 100}  # built in
+    for entry in root.iterfind("{*}numFmts/*"):
+        code = entry.get("formatCode", "")
+        if "%" in code:
+            factors[entry.get("numFmtId", "")] = _factor(code)
+    formats = [style.get("numFmtId", "") for style in root.iterfind("{*}cellXfs/*")]
+    return {at: factors[number] for at, number in enumerate(formats) if number in factors}
 
 
 def _with_percent_signs(data: bytes) -> bytes:
@@ -36,7 +45,7 @@ def _with_percent_signs(data: bytes) -> bytes:
         style = re.search(rb'\ss="(\d+)"', tag)
         if not style or int(style[1]) not in styles or b' t="' in tag:
             return cell[0]
-        return b'%s t="str"%s%.12g%%' % (tag, cell[2], 100 * float(cell[3]))
+        return b'%s t="str"%s%.12g%%' % (tag, cell[2], styles[int(style[1])] * float(cell[3]))
 
     def in_ods(tag: re.Match[bytes]) -> bytes:
         return re.sub(rb'office:value="([^"]*)"', lambda value: b'office:string-value="%.12g%%"'
@@ -44,7 +53,7 @@ def _with_percent_signs(data: bytes) -> bytes:
 
     changed = io.BytesIO()
     with zipfile.ZipFile(io.BytesIO(data)) as book, zipfile.ZipFile(changed, "w") as copy:
-        styles = _percent_styles(book.read("xl/styles.xml")) if "xl/styles.xml" in book.namelist() else set()
+        styles = _percent_styles(book.read("xl/styles.xml")) if "xl/styles.xml" in book.namelist() else {}
         for name in book.namelist():
             part = book.read(name)
             copy.writestr(name, _XLSX_NUMBER.sub(in_xlsx, part) if styles else _ODS_PERCENT.sub(in_ods, part))
@@ -57,9 +66,10 @@ def _xls_percentages(data: bytes, sheet_name: str) -> dict[tuple[int, int], str]
 
     book = xlrd.open_workbook(file_contents=data, formatting_info=True, on_demand=True, ragged_rows=True,
                               logfile=sys.stderr)
-    formats = {number for number, entry in book.format_map.items() if "%" in (entry.format_str or "")}
-    styles = {at for at, style in enumerate(book.xf_list) if style.format_key in formats}
-    return {(row, column): f"{100 * cell.value:.12g}%"
+    codes = {number: entry.format_str or "" for number, entry in book.format_map.items()}
+    factors = {number: _factor(code) for number, code in codes.items() if "%" in code}
+    styles = {at: factors[style.format_key] for at, style in enumerate(book.xf_list) if style.format_key in factors}
+    return {(row, column): f"{styles[cell.xf_index] * cell.value:.12g}%"
             for row, cells in enumerate(book.sheet_by_name(sheet_name).get_rows()) for column, cell in enumerate(cells)
             if cell.ctype == xlrd.XL_CELL_NUMBER and cell.xf_index in styles}
 

@@ -208,9 +208,16 @@ class Uploads:
             downloads = [*(other for other in downloads if not is_same(other.path, filling.path)), filling]
         for download in sorted(downloads, key=lambda download: download.path.stat().st_mtime):
             self._take_in(download)
-            if (self.is_new or self.platform is None) and not platform_of(download.book):
-                for cell in self.cells.values():  # the first export to somebody's own table replaces its numbers
+            if self._has_no_typed_marks(download):
+                for cell in self.cells.values():
                     cell.is_typed = cell.shown == EXCUSED
+
+    def _has_no_typed_marks(self, download: Download) -> bool:
+        """Tell whether the download is dslab's own `grades.csv`, or a new column that a template filled with zeros."""
+        if platform_of(download.book):
+            return False
+        has_only_zeros = all(cell.shown in ("", "0", EXCUSED) for cell in self.cells.values())
+        return self.platform is None or (self.is_new and has_only_zeros)
 
     def _take_in(self, download: Download) -> None:
         """Take in one download. Its cells change the record only if they are news."""
