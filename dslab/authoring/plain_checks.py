@@ -11,6 +11,7 @@ from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import is_bare_test
 
 _DEFAULT_MINUTES = 10  # of `plain_check`
+_IS_NO_FAILURE = "_is_no_failure"  # the function that it yields
 
 
 def as_run(source: Source, cell: SourceCell) -> SourceCell:
@@ -31,7 +32,8 @@ def as_run(source: Source, cell: SourceCell) -> SourceCell:
     arguments = f'"{cell.exercise}", stub="{stub}"'
     if (minutes := source.minutes_of(cell.exercise)) not in (None, _DEFAULT_MINUTES):
         arguments += f", minutes={minutes}"
-    lines = ["import dslab", f"with dslab.plain_check({arguments}):"]
+    target = f" as {_IS_NO_FAILURE}" if f"{_IS_NO_FAILURE}(" in cell.text else ""
+    lines = ["import dslab", f"with dslab.plain_check({arguments}){target}:"]
     in_texts = _lines_in_texts(cell.text)
     for number, line in enumerate(cell.text.split("\n"), start=1):
         if line != "import dslab" or number in in_texts:
@@ -40,17 +42,16 @@ def as_run(source: Source, cell: SourceCell) -> SourceCell:
 
 
 def _with_last_value_asserted(text: str, last: ast.stmt) -> str:
-    """A last value of False fails a check, but inside a `with` statement nobody would see that value."""
+    """False or a failed result fails a check, but inside a `with` statement nobody would see that value."""
     code = ast.get_source_segment(text, last) or ""
     if not isinstance(last, ast.Expr) or isinstance(last.value, ast.Tuple):
         return text
-    if isinstance(last.value, ast.Call) and code.startswith(("print(", "display(", "dslab.")):
+    if isinstance(last.value, ast.Call) and code.startswith(("print(", "display(", "dslab.judge_", "dslab.verify(")):
         return text
     start = text.index(code, sum(len(line) + 1 for line in text.split("\n")[: last.lineno - 1]))
     before, after = text[:start], text[start + len(code) :]
-    # numpy's False would pass `is not False`, and a student may have defined `repr`.
-    is_not_false = f'"{{!r}}".format({code}) not in ("False", "np.False_")'
-    return f"{before}assert {code if is_bare_test(last) else is_not_false}{after}"
+    is_no_failure = f"{_IS_NO_FAILURE}({code})"
+    return f"{before}assert {code if is_bare_test(last) else is_no_failure}{after}"
 
 
 def _minds_stubs(node: ast.AST) -> bool:

@@ -6,6 +6,7 @@ would, in the grader's order, but with no sandbox and no hidden checks, so this 
 
 from __future__ import annotations
 
+import ast
 import builtins
 import re
 from collections import defaultdict
@@ -16,14 +17,13 @@ from typing import Any
 import nbformat
 import pytest
 
-from dslab.check.exercises.modules import as_python, starred, written_file
+from dslab.check.exercises.modules import as_python, starred, syntax_tree, written_file
 from dslab.check.grading_mode import GRADING
 from dslab.common.terminal import command_line
 from dslab.grading.own_assignment import duplicates_in, own_assignment
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, hand_in_of
 from dslab.grading.running.merge import asked_names, merge
-from dslab.grading.scoring.partial_credit import ENDS_IN_FALSE
 from dslab.marks.assignment import Assignment, Cell
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 
@@ -109,6 +109,22 @@ def _as_graded(assignment: Assignment, notebook: HandIn) -> Iterator[tuple[Cell 
             yield from ((None, helper) for helper in _helpers(asked, defined, own))
 
 
+def _with_last_value_judged(check: str) -> str:
+    """Returns a check that raises if its last value is False or a failed result, as it does in the grader."""
+    statements = syntax_tree(check).body
+    lines = check.split("\n")
+    if not statements or not isinstance(statements[-1], ast.Expr):
+        return check
+    row, column = statements[-1].lineno - 1, statements[-1].col_offset
+    if lines[row].lstrip().startswith(("%", "!")):
+        return check
+    line = lines[row].encode()  # the column counts bytes
+    lines[row] = (line[:column] + b"_last_value = " + line[column:]).decode()
+    lines.append("from dslab.grading.scoring.partial_credit import passing_value as _passing_value")
+    lines.append("_passing_value(_last_value)")
+    return "\n".join(lines)
+
+
 def _graded_items(collector: Any, items: list[Any]) -> list[Any]:
     """Returns an item for each piece of code that the grader runs, named after the cell that it comes from."""
     notebook = hand_in_of(collector.nb)
@@ -119,7 +135,8 @@ def _graded_items(collector: Any, items: list[Any]) -> list[Any]:
         same_text = [item for item in items if item.cell.source == text]
         same_id = [item for item in items if cell and item.cell.get("id") == cell.cell_id]
         source = next(iter([item for item in same_text if item in same_id] or same_text or same_id), None)
-        copy = nbformat.v4.new_code_cell(text)
+        is_check = cell is not None and cell.role == "check"
+        copy = nbformat.v4.new_code_cell(_with_last_value_judged(text) if is_check else text)
         if cell:
             copy.id = cell.id
             copy.metadata.tags = {"answer": ["exercise"], "check": ["check"]}.get(cell.role, [])
@@ -168,11 +185,7 @@ def pytest_runtest_call(item: Any) -> Generator[None, None, None]:
     if not _is_cell(item):
         return (yield)
     try:
-        yield
-        values = [output.data.get("text/plain") for output in item.test_outputs or () if "execution_count" in output]
-        if _is_check(item.cell) and values[-1:] in (["False"], ["np.False_"]):
-            item.raise_cell_error(ENDS_IN_FALSE, ENDS_IN_FALSE)
-        return None
+        return (yield)
     except Exception:
         if _is_elective(item.cell) and not item.parent.timed_out:
             said = [output["evalue"] for output in item.test_outputs or () if output["output_type"] == "error"]

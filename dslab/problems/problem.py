@@ -84,6 +84,7 @@ class Blank:
             return WrongFormError(advice)
         try:
             repr(answer)
+            str(answer)
         except Exception:  # such as a number with thousands of digits, which no message could quote
             return WrongFormError(f"Write {self.prompt}.")
         try:

@@ -3,32 +3,24 @@
 from __future__ import annotations
 
 import ast
-import re
 import warnings
 from collections.abc import Iterable, Iterator
 
+from dslab.common.magics import plain_python
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.program_cells import program_cell
 from dslab.release.cells import Cell, exercise_of
 from dslab.release.gone_imports import Package
 
-_MAGIC = re.compile(r"^([ \t]*(?:\w+ *= *)?)(?:%time +|[%!?][%\w].*)", re.MULTILINE)
-
 
 def _python(cell: Cell) -> str:
     """A cell's code without IPython's magics."""
-    text = cell["source"] if cell["cell_type"] == "code" else ""
-    if program_cell(text) or text.startswith("%%take_away"):
-        return ""
-    return _MAGIC.sub(lambda found: found[1] + ("" if found[0].rstrip().endswith("%time") else "None"), text)
+    return plain_python(cell["source"]) if cell["cell_type"] == "code" else ""
 
 
 def _names(code: str) -> tuple[set[str], set[str]]:
-    try:
-        with warnings.catch_warnings(action="ignore"):
-            return names_in(code)
-    except ImportError:  # it looks like a magic still, and this Python has no IPython
-        return set(), set()
+    with warnings.catch_warnings(action="ignore"):
+        return names_in(code)
 
 
 def defined_by(cell: Cell) -> set[str]:

@@ -15,12 +15,12 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from dslab.common.limits import MODULE_BYTES, MODULE_FILES
+from dslab.common.magics import plain_python
 
 Read = Callable[[str], bytes | None]    # the file at a path below the notebook's folder; None if there is none
 Names = Callable[[str], tuple[set[str], set[str]]]      # what a cell defines, and what it takes from other cells
 
 _WRITEFILE = re.compile(r"\s*%%(?:write)?file[ \t]+([^\n]*)\n?")
-_MAGIC = re.compile(r"^([ \t]*)(?:%time +|(?:\w+ *= *)?[%!][%\w].*)", re.MULTILINE)
 
 
 class ModuleError(Exception):
@@ -100,11 +100,8 @@ def as_python(answer: str) -> str:
 
 def syntax_tree(text: str) -> ast.Module:
     """Parses a cell or module without its magics. The tree is empty if it is not Python, or only writes a file."""
-    if not re.match(r"\s*%%(writefile|file|program|take_away)\b", text):
-        for attempt in (text, _MAGIC.sub(r"\1pass;", text)):
-            with suppress(SyntaxError, ValueError, RecursionError, MemoryError), warnings.catch_warnings():
-                warnings.simplefilter("ignore")
-                return ast.parse(attempt)
+    with suppress(SyntaxError, ValueError, RecursionError, MemoryError), warnings.catch_warnings(action="ignore"):
+        return ast.parse(plain_python(text))
     return ast.Module([], [])
 
 

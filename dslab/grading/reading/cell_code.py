@@ -8,6 +8,7 @@ import symtable
 from collections.abc import Callable
 from typing import Any
 
+from dslab.common.magics import WRAPPERS, plain_python
 from dslab.grading.reading.program_cells import program_cell
 
 MAX_PRINTED = 20_000  # characters an answer may print between two replies
@@ -54,7 +55,7 @@ class NoShell:
 
     def run_cell_magic(self, name: str, line: str, cell: str) -> Any:
         """Runs the cell of %%time and the like as it is; other magics have no effect."""
-        return self._run(cell) if name in ("time", "timeit", "capture", "prun") else None
+        return self._run(cell) if name in WRAPPERS else None
 
     def system(self, command: str) -> list[str]:
         """Starts nothing, and says so; the lines that a program would have printed are none."""
@@ -65,7 +66,7 @@ class NoShell:
 
 
 def without_magics(text: str) -> str:
-    """A cell with IPython's magics as calls; the same one if it has none."""
+    """A cell that can be run, with IPython's magics as calls; the same one if it has none."""
     if not any(line.lstrip()[:1] in ("%", "!", "?") or "= %" in line or "= !" in line for line in text.split("\n")):
         return text
     transform = importlib.import_module("IPython.core.inputtransformer2").TransformerManager().transform_cell
@@ -77,7 +78,7 @@ def names_in(text: str) -> tuple[set[str], set[str]]:
     if program := program_cell(text):
         return {program.name}, set()
     try:
-        waiting = [symtable.symtable(without_magics(text), "cell", "exec")]
+        waiting = [symtable.symtable(plain_python(text), "cell", "exec")]
     except (SyntaxError, ValueError, RecursionError, MemoryError):
         return set(), set()
     top = waiting[0].get_symbols()

@@ -8,28 +8,21 @@ import sys
 import types
 from functools import lru_cache
 
-from dslab.grading.reading.cell_code import without_magics
+from dslab.check.exercises.modules import written_file
+from dslab.common.magics import plain_python
 from dslab.grading.reading.program_cells import program_cell
 
 
 def _parsed(text: str) -> tuple[str, ast.Module] | None:
-    if text.lstrip().startswith("%%take_away"):  # its code is saved, never run
-        text = ""
     if program := program_cell(text):
         text = f"{program.name} = ..." if program.name.isidentifier() else ""
-    for attempt in (lambda: text, lambda: _without_magics(text)):
-        try:
-            plain = attempt()
-            return plain, ast.parse(plain)
-        except (SyntaxError, ValueError, RecursionError):
-            continue
-    return None
-
-
-def _without_magics(text: str) -> str:
-    """Magics that are lines become empty ones, so the numbers of the others stay; `took = %time f()` is an assignment.
-    """
-    return without_magics("\n".join("" if line.lstrip()[:1] in ("%", "!", "?") else line for line in text.split("\n")))
+    elif written_file(text):  # an answer that writes a module stands for what the module defines
+        text = text.replace("%%", "#", 1)
+    plain = plain_python(text)
+    try:
+        return plain, ast.parse(plain)
+    except (SyntaxError, ValueError, RecursionError):
+        return None
 
 
 @lru_cache(maxsize=1024)

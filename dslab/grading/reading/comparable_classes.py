@@ -10,7 +10,8 @@ import ast
 import collections.abc
 from functools import lru_cache
 
-from dslab.grading.reading.cell_code import names_in, without_magics
+from dslab.common.magics import plain_python
+from dslab.grading.reading.cell_code import names_in
 from dslab.marks.assignment import Assignment
 
 _ORDER = frozenset({"__lt__", "__le__", "__gt__", "__ge__"})
@@ -52,7 +53,7 @@ def _library_methods(base: str) -> frozenset[str]:
 def _classes(text: str) -> tuple[tuple[str, frozenset[str], frozenset[str]], ...]:
     """Returns the name, the bases and the special methods of each class in a cell."""
     try:
-        tree = ast.parse(without_magics(text))
+        tree = ast.parse(plain_python(text))
     except (SyntaxError, ValueError, RecursionError):
         return ()
     return tuple(

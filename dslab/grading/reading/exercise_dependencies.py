@@ -7,7 +7,8 @@ import re
 from collections.abc import Collection, Iterable
 from textwrap import indent
 
-from dslab.grading.reading.cell_code import names_in, without_magics
+from dslab.common.magics import plain_python
+from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.cell_names import defined_names
 from dslab.marks.assignment import Assignment
 
@@ -16,7 +17,7 @@ _EARLIER = re.compile(r"""yours_or\(\s*["'](\w+)""")
 
 def _statements(text: str) -> list[ast.stmt]:
     try:
-        return ast.parse(without_magics(text)).body
+        return ast.parse(plain_python(text)).body
     except (SyntaxError, ValueError, RecursionError):
         return []
 

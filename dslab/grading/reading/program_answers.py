@@ -13,7 +13,7 @@ from contextlib import suppress
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
-from dslab.grading.reading.cell_code import without_magics
+from dslab.common.magics import plain_python
 from dslab.grading.reading.program_cells import program_cell
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ Folders = Mapping[str, "Source | str"]
 def _assigned(text: str, name: str) -> ast.expr | None:
     """What the cell last assigns to the name at its top level."""
     with suppress(SyntaxError, ValueError, RecursionError, MemoryError):
-        for one in reversed([] if program_cell(text) else ast.parse(without_magics(text)).body):
+        for one in reversed([] if program_cell(text) else ast.parse(plain_python(text)).body):
             if isinstance(one, ast.Assign) and any(getattr(target, "id", "") == name for target in one.targets):
                 return one.value
     return None

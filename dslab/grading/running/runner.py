@@ -8,16 +8,18 @@ import os
 import shutil
 import tempfile
 from collections.abc import Callable, Collection, Mapping, Sequence
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from dslab.check.exercises.modules import NO_MODULES, Modules
 from dslab.common.disk_space import why_no_scratch
 from dslab.common.locks import take_lock
+from dslab.grading.reading.exercise_dependencies import with_their_helpers
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.grading.reading.program_answers import Folders
 from dslab.grading.reading.support_files import Beside, write_beside
+from dslab.grading.running.lower_result import changing_exercises, lower_result
 from dslab.grading.running.merge import merged_notebook
 from dslab.grading.running.outcome import Outcome, Ran, culprit, read_feedback
 from dslab.grading.student_process.fork_server import GIVEN, KEPT, LOCK, remove_if_left
@@ -156,6 +158,21 @@ def run_answers(
     bench = _ready(layers)
     bench.on_cell = on_cell
     wanted = {check.exercise for check in assignment.checks} if only is None else set(only)
+    merge = partial(merged_notebook, assignment, seconds=seconds, own=own, folders=folders, modules=modules)
+    ran = _run_in_turns(bench, assignment, answers, wanted, seconds, merge)
+    if not (changing := changing_exercises(assignment, ran)):
+        return ran
+    bench.on_cell = str  # whoever watches has seen these cells run
+    wanted = set(with_their_helpers(assignment, changing))
+    again = _run_in_turns(bench, assignment, answers, wanted, seconds, partial(merge, copies_back=True))
+    return lower_result(ran, again)
+
+
+def _run_in_turns(
+    bench: Bench, assignment: Assignment, answers: Mapping[str, str], wanted: set[str], seconds: float,
+    merge: Callable[..., NotebookNode],
+) -> Ran:
+    """Runs the checks of the `wanted` exercises. If an answer ends the kernel, the others run again without it."""
     outcomes: dict[str, Outcome] = {}
     feedback: dict[str, dict[str, Any]] = {}
     runs: dict[str, str] = {}
@@ -167,8 +184,7 @@ def run_answers(
         try:
             for name in (GIVEN, KEPT) if _placed else ():
                 shutil.copytree(bench.folder / name, work, dirs_exist_ok=True)
-            notebook = merged_notebook(assignment, kept, seconds=seconds, only=wanted, own=own, folders=folders,
-                                       modules=modules)
+            notebook = merge(kept, only=wanted)
             found, report = _run_with_room(bench, notebook, work, limit)
             junit = junit or report
             for cell, outcome in found.items():

@@ -11,7 +11,7 @@ from collections.abc import Collection
 from importlib.util import find_spec
 
 from dslab.check.exercises.modules import imported_names, is_reserved, top_level
-from dslab.grading.reading.cell_code import names_in, without_magics
+from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.hand_in_file import HandIn, HandInCell
 
 _MISSING = re.compile(r"No module named '(\w+)'")
@@ -30,7 +30,7 @@ def module_only_student_had(error: str, hand_in: HandIn, handed_in: Collection[s
     suspects = _MISSING.findall(error)
     if undefined := _UNDEFINED.search(error):  # the cell that defines the name may have stopped at an import
         defining = [cell.source for cell in cells if undefined[1] in names_in(cell.source)[0]]
-        imported = [top_level(name) for text in defining for name in imported_names(without_magics(text))]
+        imported = [top_level(name) for text in defining for name in imported_names(text)]
         suspects += [name for name in imported if name.isidentifier() and not is_reserved(name) and not find_spec(name)]
     absent = [name for name in suspects if not is_reserved(name) and name not in handed_in]
     return next((name for name in absent if _worked_for_student(name, cells)), "")

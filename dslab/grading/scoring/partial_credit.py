@@ -12,10 +12,13 @@ import ast
 from numbers import Real
 from typing import Any
 
+from dslab.check.emptiness import note_empty
+from dslab.check.exercises.last_value import is_understood, verdict_of
 from dslab.marks.assignment import Points, number
 
 Value = bool | float | None  # None: the last line has no value, or one that is no number
 ENDS_IN_FALSE = "the check's last line is False"
+ENDS_IN_FAILURE = "the result in the check's last line has not passed"
 
 
 class LastValue(ast.NodeTransformer):
@@ -25,23 +28,39 @@ class LastValue(ast.NodeTransformer):
         """As NodeTransformer's."""
         match node.body[-2:]:
             case [ast.Expr(value), ast.Expr(ast.Call(ast.Attribute(ast.Name("dslab_grade"), "checked"), []) as call)]:
-                call.args.append(value)
+                is_message = ast.Constant(isinstance(value, ast.Call | ast.Constant))
+                call.args += [value, ast.copy_location(is_message, value)]
                 del node.body[-2]
         return node
 
 
 def plain_value(value: Any) -> Value:
     """What counts of a last line's value."""
-    if type(value).__name__ in ("bool", "bool_"):  # numpy has its own
-        return bool(value)
+    if (verdict := verdict_of(value)) is not None:
+        return verdict
     return float(value) if isinstance(value, Real) else None
 
 
 def passing_value(value: Any) -> Value:
-    """As `plain_value`, but raises AssertionError for False, to which nbgrader would award all points."""
+    """As `plain_value`, but raises AssertionError for False or a failed result, to which nbgrader awards all points."""
     if (plain := plain_value(value)) is False:
-        raise AssertionError(ENDS_IN_FALSE)
+        is_plain = type(value).__name__ in ("bool", "bool_")  # numpy has its own
+        raise AssertionError(ENDS_IN_FALSE if is_plain else ENDS_IN_FAILURE)
     return plain
+
+
+def note_unknown(value: Any, may_be_message: bool) -> None:
+    """Tells the author of a check whose last value could mean anything, and would earn all points.
+
+    Args:
+        may_be_message: the last line is a constant or a call, such as a judge's, which raises if the answer is wrong.
+    """
+    if is_understood(value) or (may_be_message and isinstance(value, str)):
+        return
+    note_empty(
+        f"Its last value is of type {type(value).__name__}, which dslab cannot read as a verdict. End the check with "
+        "an `assert` or a number of points."
+    )
 
 
 def credit(value: Value, most: Points) -> tuple[Points, str]:

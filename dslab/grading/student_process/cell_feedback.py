@@ -27,11 +27,13 @@ class Feedback:
         self.explain: Callable[[BaseException, str], dict[str, Any]] = say_nothing  # why this cell has stopped
         self.refused: set[str] = set()
         self.solutions: set[str] = set()  # ready solutions that this cell has reached
+        self.changes_argument = False
 
     def begin_cell(self) -> None:
         """Forgets what the previous cell has noted."""
         self.solutions.clear()
         self.ungradable = ""
+        self.changes_argument = False
 
     def end_check(self, value: Value) -> None:
         """Notes that a check has run to its end, with the value of its last line.
@@ -48,6 +50,8 @@ class Feedback:
         line: dict[str, Any] = {"cell": cell, "gone": gone, "refused": sorted(self.refused)}
         line |= {"solutions": sorted(self.solutions)} if self.solutions else {}
         line |= {} if self.value is None else {"value": self.value}
+        if self.changes_argument:
+            line["changes_argument"] = True
         if given_advice:
             line["advice"] = given_advice[0]
             given_advice.clear()

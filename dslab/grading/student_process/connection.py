@@ -66,6 +66,7 @@ class Owner(Protocol):
     def note_refused(self, names: Any) -> None: ...
     def note_solution(self, connection: Connection, place: Any) -> None: ...
     def note_changed(self, connection: Connection, changed: Any) -> None: ...
+    def note_changed_arguments(self, connection: Connection, changed: Any) -> None: ...
 
     # values that are not plain data
     def message_reference(self, kind: type) -> str: ...
@@ -218,6 +219,9 @@ class Connection:
                 return ["answered", called(*arguments, **named) if callable(called) else next(called)]
             if kind == "solution":
                 self.session.note_solution(self, about[0])
+                return ["answered", None]
+            if kind == "changed":
+                self.session.note_changed_arguments(self, about[0])
                 return ["answered", None]
             if kind == "random":
                 version, words, gauss_next = self.nodes[about[0]].random.getstate()

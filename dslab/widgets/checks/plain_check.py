@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import linecache
 import traceback
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 from IPython.core.getipython import get_ipython
 
 from dslab.check.exercises.attribute_advice import attribute_advice
 from dslab.check.exercises.feedback import CheckFailed, student_line, wrong_answer
+from dslab.check.exercises.last_value import is_no_failure
 from dslab.check.exercises.search_results import failure_of
 from dslab.check.exercises.silence import with_silence
 from dslab.check.exercises.stubs import not_answered, stub_digest
@@ -25,12 +26,15 @@ from .report import open_failure
 
 
 @contextmanager
-def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
+def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[Callable[[object], bool]]:
     """Shows whether the `assert`s inside hold, or that the exercise is not answered yet.
 
     Args:
         name, minutes: the exercise's id and its expected time.
         stub: the digest of the answer's cell as it was given out.
+
+    Yields:
+        A function that tells whether a check may end in a value, which the build asserts of the last line.
 
     Raises:
         CheckFailed: an `assert` fails; or the answer is not there, while grading.
@@ -39,7 +43,7 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
     try:
         with in_check() as replies, held_outcomes() as outcomes:
             try:
-                yield
+                yield is_no_failure
             except Exception as error:
                 if _is_untouched(name, stub):  # a stub such as `rounds = None` fails in any way
                     raise NotImplementedError from None

@@ -18,7 +18,6 @@ from pathlib import Path
 from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
 
-from IPython.core.inputtransformer2 import TransformerManager
 from IPython.utils.capture import capture_output
 
 from dslab.check.exercises.importer import importer
@@ -42,6 +41,7 @@ from dslab.check.exercises.modules import (
 from dslab.check.exercises.own_work import BUILDS
 from dslab.check.grading_mode import BEING_BUILT
 from dslab.common.contents import Exercise, Notebook, course_folder, read_outline
+from dslab.common.magics import plain_python
 from dslab.common.notebook_host import cell_id, current_request
 from dslab.sim.bytecode import is_own, reached_from
 from dslab.sim.identity import parse_by_value
@@ -87,8 +87,9 @@ class Answer(NamedTuple):
 
 @lru_cache(maxsize=1024)
 def _names(code: str) -> tuple[set[str], set[str]]:
-    with suppress(SyntaxError, RuntimeError):
-        return Cell(TransformerManager().transform_cell(code)).names()
+    is_program = code.lstrip().startswith("%%program")  # which defines a name, although it is not Python
+    with suppress(RuntimeError):
+        return Cell(code if is_program else plain_python(code)).names()
     return set(), set()
 
 

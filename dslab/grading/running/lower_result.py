@@ -1,0 +1,47 @@
+"""Counts the lower of two runs, for an answer that changes its arguments; see student_process/changed_arguments.py."""
+
+from __future__ import annotations
+
+import math
+from typing import Any
+
+from dslab.grading.running.outcome import Outcome, Ran
+from dslab.marks.assignment import Assignment
+
+# The second run may carry hidden cases into a visible check's data, so nothing that it says is shown.
+CHANGES_ARGUMENT = "the answer changes an argument that the check passed to it, so the check fails. Change a copy instead"
+
+
+def changing_exercises(assignment: Assignment, ran: Ran) -> set[str]:
+    """Return the exercises whose answer has changed an argument, and has passed a check."""
+    notes = [(check.exercise, ran.feedback.get(check.id, {})) for check in assignment.checks]
+    changing = {exercise for exercise, note in notes if note.get("changes_argument")}
+    passing = {exercise for exercise, note in notes if _has_passed(note)}
+    return changing & passing
+
+
+def lower_result(first: Ran, second: Ran) -> Ran:
+    """Return the first run, with the verdict of the second for each check that has fared worse there."""
+    outcomes, feedback = dict(first.outcomes), dict(first.feedback)
+    for check, again in second.feedback.items():
+        note = feedback.get(check, {})
+        is_undecided = any(again.get(key) for key in ("gone", "ungradable", "not_checked"))
+        if not _has_passed(note) or is_undecided:
+            continue
+        has_complained = bool(second.outcomes.get(check, Outcome("passed")).stderr)
+        if "error" in again or (has_complained and not outcomes[check].stderr):
+            outcomes[check] = Outcome("error", "AssertionError", CHANGES_ARGUMENT)
+            feedback[check] = note | {"checked": False, "error": "AssertionError", "said": CHANGES_ARGUMENT}
+        elif _points(again) < _points(note):
+            feedback[check] = note | {"value": again["value"]}
+    return first._replace(outcomes=outcomes, feedback=feedback)
+
+
+def _has_passed(note: dict[str, Any]) -> bool:
+    return bool(note.get("checked")) and "error" not in note
+
+
+def _points(note: dict[str, Any]) -> float:
+    """Return the points that a check's last line awards, where infinity stands for all of them."""
+    value = note.get("value")
+    return value if isinstance(value, float) else math.inf
