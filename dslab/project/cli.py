@@ -10,7 +10,6 @@ from pathlib import Path
 from dslab.common.arguments import Parser
 from dslab.common.disk_space import why_no_room
 from dslab.common.outputs import OutputError, check_file, marked, write_file
-from dslab.grading.own_code import is_confirmed_as_own, is_own_project
 from dslab.lessons.any_language.starting import LANGUAGES
 from dslab.live.keeper import ServiceError
 from dslab.marks.front_page import front_page_in
@@ -29,7 +28,7 @@ from dslab.project.guarantees import broken_in
 from dslab.project.hosting import diagnosis_of, loaded_here
 from dslab.project.judge import is_sound
 from dslab.project.judged import flood_in
-from dslab.project.location import locate, locate_project, place_for_project
+from dslab.project.location import locate, locate_project, place_for_project, refuse_foreign
 from dslab.project.markings import MARKINGS
 from dslab.project.real.processes import as_processes
 from dslab.project.replay_call import replay_call
@@ -89,10 +88,8 @@ def _isolation() -> str:
 
 def _refuse_foreign(options: argparse.Namespace) -> None:
     """Raises ProjectError unless the project is the user's own, because it is about to run without a sandbox."""
-    if not (options.allow_reduced or is_own_project(options.folder) or is_confirmed_as_own(options.folder)):
-        raise ProjectError("not run, because it is not stored with your course notebooks, and its code could read and "
-                           "change all your files. To judge hand-ins safely, use --teams. If it is your own work, pass "
-                           "--allow-reduced")
+    if not options.allow_reduced:
+        refuse_foreign(options.folder, "--allow-reduced")
 
 
 def _report(folder: Path) -> Path:

@@ -8,9 +8,13 @@ from __future__ import annotations
 from pathlib import Path
 
 from dslab.common.contents import OUTLINE
+from dslab.common.notebook_host import notebook_path
+from dslab.grading.own_code import is_confirmed_as_own, is_own_project
 from dslab.project.files import ProjectError
 
 _NOTEBOOKS = Path("notebooks")
+_BRIEF = "08-design-project"
+_EXAMPLES = Path("data", "projects")  # beside the brief
 
 
 def locate(path: str | Path) -> Path:
@@ -28,6 +32,24 @@ def locate_project(folder: str | Path) -> Path:
     if not (found := locate(folder)).is_dir():
         raise ProjectError(f"there is no folder {found.absolute()}; check the name, or create the project first")
     return found
+
+
+def refuse_foreign(folder: Path, remedy: str) -> None:
+    """Raises ProjectError unless a project is the user's own, because it is about to run without a sandbox.
+
+    Args:
+        remedy: how the user can vouch for it.
+    """
+    place = folder.resolve()
+    if place.parent.parts[-2:] == _EXAMPLES.parts:
+        place = place.parents[1]
+    # A student may have been given the brief alone, without a course folder around it.
+    is_beside_brief = Path(notebook_path()).name.startswith(_BRIEF) and place.parent == Path.cwd().resolve()
+    if not (is_beside_brief or is_own_project(place) or is_confirmed_as_own(folder)):
+        raise ProjectError(
+            "not run, because it is not stored with your course notebooks, and its code could read and change all "
+            f"your files. To judge hand-ins safely, use `project --teams`. If it is your own work, pass {remedy}"
+        )
 
 
 def place_for_project(folder: Path) -> Path:

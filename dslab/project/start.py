@@ -18,7 +18,7 @@ from dslab.project.faults import PUBLISHED, RUSH, Scenario, hidden
 from dslab.project.guarantees import MAJORITY, Broken
 from dslab.project.hosting import loaded_here
 from dslab.project.lab_properties import properties_of, violations
-from dslab.project.location import locate, locate_project
+from dslab.project.location import locate, locate_project, refuse_foreign
 from dslab.project.markings import MARKINGS, THIRD
 from dslab.project.replay_call import replay_call
 from dslab.project.runs import Run, run_system
@@ -74,7 +74,16 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
             print(f"Created {path}")
 
 
-def search_project(folder: str | Path, seed: str | int | None = None, service_file: str | Path | None = None) -> None:
+def _own_project(folder: str | Path, is_mine: bool) -> Path:
+    """Returns the folder of a project that may run without a sandbox. Raises ProjectError for somebody else's."""
+    found = locate_project(folder)
+    if not is_mine and found != SKELETON:
+        refuse_foreign(found, "is_mine=True")
+    return found
+
+
+def search_project(folder: str | Path, seed: str | int | None = None, service_file: str | Path | None = None, *,
+                   is_mine: bool = False) -> None:
     """Searches your project for a run that breaks a safety guarantee, and prints a call that opens the run in a lab.
 
     The search runs the safety tests that are used for marking until one fails, and then shortens the failing run.
@@ -85,11 +94,12 @@ def search_project(folder: str | Path, seed: str | int | None = None, service_fi
         folder: the project's folder.
         seed: selects different random runs from the published ones.
         service_file: the file of your lecturer's own service, such as "auction.py".
+        is_mine: True runs a project of your own that is not stored with your course notebooks.
 
     Raises:
         DslabError: the project can't be read or run.
     """
-    seed, folder = _seed_text(seed), locate_project(folder)
+    seed, folder = _seed_text(seed), _own_project(folder, is_mine)
     team = read_team(folder, briefs=services([service_file] if service_file else []))
     search_team(team, folder, seed, Path(service_file) if service_file else None)
 
@@ -165,7 +175,8 @@ def _tell_verdict(ran: Run, team: Team, broken: dict[str, Broken], diagnosis: li
 
 
 def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str | int | None = None,
-                  service_file: str | Path | None = None, report: str | Path | None = None) -> Lab:
+                  service_file: str | Path | None = None, report: str | Path | None = None, *,
+                  is_mine: bool = False) -> Lab:
     """Returns a lab that runs your service without a sandbox, and prints which of its guarantees are violated.
 
     If a guarantee is violated, the output names the code that answered or failed, and the lab opens at that moment on
@@ -180,11 +191,12 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
         service_file: the file of your lecturer's own service, such as "auction.py".
         report: the path of your own report, of your lecturer's, or of a file in the folder failing-runs. The lab
             repeats the shortened failing run from that file.
+        is_mine: True runs a project of your own that is not stored with your course notebooks.
 
     Raises:
         DslabError: the project can't be read or run.
     """
-    seed, folder = _seed_text(seed), locate_project(folder or SKELETON)
+    seed, folder = _seed_text(seed), _own_project(folder or SKELETON, is_mine)
     team = read_team(folder, briefs=services([service_file] if service_file else []))
     if team.platform != "simulator":
         service = f" --service {path_argument(Path(service_file))}" if service_file else ""

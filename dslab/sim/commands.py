@@ -85,6 +85,18 @@ def examples(system: System) -> list[str]:
     return [_SLOT.sub(r"\2", form) for form in _forms(system)]
 
 
+def own_workload(system: System, usual: Sequence[str]) -> Sequence[str]:
+    """Returns the `usual` workload if the system reads it, or else a command of each form that the system declares.
+
+    As in any workload, "{n}" stands for the number of the request, which makes each written value unique.
+    """
+    forms = _forms(system)
+    commands = [command.replace("{n}", "1") for command in usual]
+    if not forms or all(_fitted(command, forms, system) == command for command in commands):
+        return usual
+    return [_SLOT.sub(lambda slot: "{n}" if slot[1] == "value" else slot[2], form) for form in forms]
+
+
 def _forms(system: System) -> Sequence[str]:
     commands = declared(system) or ANY_TEXT
     return commands.of_system(system) if commands.of_system else commands.forms

@@ -10,11 +10,13 @@ from dslab import (
     ClientReply,
     Network,
     Node,
+    ScheduleError,
     System,
     at,
     every_request_is_answered,
     explore,
     find_failure,
+    judge_schedule,
     judge_search,
     linearizable,
     raft,
@@ -26,6 +28,7 @@ from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.liveness import expected_replies
 from dslab.commands import check as check_command
 from dslab.commands import explore as explore_command
+from dslab.sim.commands import Commands, as_task
 
 
 class Register(Node):
@@ -129,12 +132,19 @@ def test_silence_that_does_not_count_is_still_reported():
     assert found.text.splitlines()[1] == f"Warning: {found.silence}"
 
 
-def test_a_system_with_goals_decides_for_itself():
-    def has_started(world):
-        return True
+@pytest.mark.parametrize("kind", ["eventually", "after_faults"])
+@pytest.mark.parametrize("server", [Deaf, DeadAfterRestart])
+def test_an_unrelated_goal_excuses_no_silence(server, kind):
+    assert search(store(server, **{kind: [holds]})).result == "inconclusive"
 
-    found = search(store(Deaf, eventually=[has_started]), runs=3)
-    assert found.passed and found.silence in found.text.splitlines()[1]
+
+def test_a_system_may_be_silent_by_design():
+    assert 'replies="never"' in search(store(Deaf), runs=3).text
+    found = search(store(Deaf, replies="never"), runs=3)
+    assert found.passed and "Warning" not in found.text
+    assert search(store(Deaf, replies="without faults"), runs=3).result == "inconclusive"
+    with pytest.raises(ScheduleError, match="`replies` must be"):
+        store(Deaf, replies=False)
 
 
 def test_a_command_that_the_first_run_lacks_is_tried_too():
@@ -180,7 +190,7 @@ def test_a_lossy_network_is_no_run_without_faults():
         def on_retry_timeout(self):
             pass
 
-    options = {"client": Impatient, "network": Network(loss=0.5)}
+    options = {"client": Impatient, "network": Network(loss=0.5), "replies": "without faults"}
     assert search(store(Register, **options), runs=1).passed
     assert search(store(Deaf, **options), runs=1).result == "inconclusive"
 
@@ -191,8 +201,15 @@ def test_a_prepared_case_may_withhold_an_answer():
     assert found.passed and found.text.splitlines()[1].startswith("No request was ever answered")
 
 
-def test_a_server_that_never_recovers_gets_a_warning_whose_advice_works():
+def test_a_server_that_never_recovers_leaves_a_search_inconclusive():
     found = search(store(DeadAfterRestart))
+    assert found.result == "inconclusive" and 'replies="without faults"' in found.text and found.case
+    assert search(store(DeadAfterRestart, replies="without faults")).passed
+
+
+def test_in_a_check_a_server_that_never_recovers_gets_a_warning_whose_advice_works():
+    with expected_replies.in_check():
+        found = search(store(DeadAfterRestart))
     assert found.passed and found.text.splitlines()[1].startswith("Warning: the system did not recover")
     assert search(store(DeadAfterRestart, after_faults=[every_request_is_answered])).result == "violated"
 
@@ -254,7 +271,7 @@ def test_a_prepared_case_is_repeated_without_its_faults():
 
 
 def test_required_replies_hold_even_for_a_system_with_goals():
-    system = store(Deaf, eventually=[lambda world: True])
+    system = store(Deaf, eventually=[lambda world: True], replies="never")
     assert search(system).passed
     with expected_replies.in_check(required=True):
         assert search(system).result == "inconclusive"
@@ -371,3 +388,32 @@ def test_a_silent_answer_that_misses_a_goal_is_told_so():
 
     with pytest.raises(CheckFailed, match="The search did not reach"):
         judge_search("shop", Deaf, lambda answer: search(store(answer, eventually=[never]), runs=1))
+
+
+@pytest.mark.parametrize("workload", [["x = {n}", "x"], lambda random, number: f"x = {number}"])
+def test_a_workload_that_would_be_misread_is_refused(workload):
+    with pytest.raises(ScheduleError, match='Did you mean "x=1"'):
+        search(raft.cluster(3, clients=1), runs=1, workload=workload)
+
+
+def test_the_default_workload_uses_the_systems_own_commands():
+    adding = as_task(store(ignoring(lambda sender, m: not m.command.startswith("add "))), Commands("add <value 5>"))
+    adding.always = (holds,)
+    assert search(adding).passed
+
+
+def test_a_schedule_may_erase_a_disk_only_if_the_check_allows_it():
+    class Forgetful(Node):
+        durable = {"has_started": False}
+
+        def on_start(self):
+            self.is_amnesic, self.has_started = self.now > 0 and not self.has_started, True
+
+    def remembers(world):
+        return "it has forgotten" if world.servers[0].is_amnesic else None
+
+    systems = System(Forgetful, nodes=1, always=[remembers]), System(Node, nodes=1, always=[holds])
+    schedule = [at(200, "crash", node="n1"), at(210, "lose_disk", node="n1"), at(220, "restart", node="n1")]
+    assert "right" in judge_schedule("disk", schedule, *systems, seed=1, allowed=None)
+    with pytest.raises(CheckFailed, match="without this action"):
+        judge_schedule("disk", schedule, *systems, seed=1)

@@ -170,7 +170,7 @@ def test_the_lab_the_teams_command_and_the_class_command_agree(tmp_path, capsys,
     }
     sentences = {}
     for name, (code, run, points, words) in expected.items():
-        watch_project(folder := write_project(tmp_path / "teams" / name, code), run)
+        watch_project(folder := write_project(tmp_path / "teams" / name, code), run, is_mine=True)
         sentences[name] = capsys.readouterr().out.splitlines()[0].removeprefix('"majority" is violated. ')
         assert words in sentences[name] and '"take p' in sentences[name]
         assert cli.main([str(folder), "--seed", "2"]) == 1
@@ -194,7 +194,7 @@ def test_a_write_that_only_a_safety_run_strands_costs_availability_and_can_be_re
     why = judged.safety.shortest["majority"].broken.why
     assert why in " ".join(result["json"]["findings"])
 
-    search_project(folder, seed=1)
+    search_project(folder, seed=1, is_mine=True)
     assert why in capsys.readouterr().out
     (saved,) = (folder / "failing-runs").iterdir()
     stored = Scenario(**json.loads(saved.read_text())["majority"])

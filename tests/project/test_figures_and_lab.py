@@ -72,7 +72,7 @@ def test_the_figures_come_before_the_search_and_can_stand_alone(tmp_path, capsys
 
 
 def test_a_partition_by_hand_oversells(tmp_path):
-    lab = watch_project(write_project(tmp_path, LATE_BACKUP, reads="fresh reads"), "power")
+    lab = watch_project(write_project(tmp_path, LATE_BACKUP, reads="fresh reads"), "power", is_mine=True)
     assert [verdict.status for verdict in lab.verdicts()] == ["held"] * 6
     lab.seek(100)
     lab.partition(["n1", "c1", "c4"], ["n2", "c2", "c5"], ["n3", "c3", "c6"])
@@ -94,7 +94,7 @@ def test_a_partition_by_hand_oversells(tmp_path):
     ids=["never writes", "stuck after power", "early sold out", "error"],
 )
 def test_the_lab_shows_the_printed_verdict_and_a_harmless_action_does_not_hide_it(tmp_path, capsys, code, run, name):
-    lab = watch_project(write_project(tmp_path, code, reads="fresh reads"), run)
+    lab = watch_project(write_project(tmp_path, code, reads="fresh reads"), run, is_mine=True)
     assert f'"{name}" is violated. {having("violated", lab.verdicts())[name]}' in capsys.readouterr().out
     lab.heal(at=10)
     assert name in having("violated", lab.verdicts())
@@ -141,7 +141,7 @@ def test_faults_by_hand_raise_no_alarm_in_a_safe_design(design, branches=8):
 
 
 def test_a_lost_disk_is_not_the_teams_fault(tmp_path):
-    lab = watch_project(write_project(tmp_path, ONLY_N2), "power")
+    lab = watch_project(write_project(tmp_path, ONLY_N2), "power", is_mine=True)
     lab.lose_disk("n2", at=1_100)
     assert not having("violated", lab.verdicts())
     assert '"lose_disk" at 1100 ms goes beyond the brief' in str(having("not evaluable", lab.verdicts()))

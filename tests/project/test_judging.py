@@ -129,7 +129,7 @@ def test_a_mistake_in_the_form_or_the_tests_is_named(tmp_path, file, old, new, s
 def test_a_new_project_overwrites_nothing_and_does_not_survive(tmp_path, capsys):
     (tmp_path / "design.md").write_text("ours")
     assert main(["project", str(tmp_path), "--new", "stock"]) == 0 and (tmp_path / "design.md").read_text() == "ours"
-    watch_project(tmp_path)
+    watch_project(tmp_path, is_mine=True)
     assert '"true answers" is violated' in capsys.readouterr().out
 
 

@@ -126,7 +126,7 @@ def test_a_program_without_fsync_is_told_of_its_lost_files(tmp_path, capsys):
     folder = shutil.copytree(PROGRAMS / "python-list", tmp_path / "team")
     disk = folder / "store" / "disk.py"
     disk.write_text(disk.read_text().replace("os.fsync", "int"))
-    watch_project(folder, "power")
+    watch_project(folder, "power", is_mine=True)
     assert "n1 crashed at 1000 ms before any fsync" in capsys.readouterr().out
     assert main([str(folder), "--figures"]) == 1
     assert "before any fsync" in capsys.readouterr().out

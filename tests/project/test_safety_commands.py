@@ -82,7 +82,7 @@ def test_the_lecturer_runs_code_only_in_the_sandbox_and_the_report_replays(tmp_p
     monkeypatch.setattr(Examiner, "begin_search", lambda *_: pytest.fail("a finished team is searched again"))
     assert cli.main([*CLASS, "--marking", "3"]) == 0
     capsys.readouterr()
-    dslab.watch_project("T/a", "true answers", report="R/students/a.html")
+    dslab.watch_project("T/a", "true answers", report="R/students/a.html", is_mine=True)
     assert '"true answers" is violated' in capsys.readouterr().out and witness.exists()
 
 

@@ -21,7 +21,7 @@ NOT_COUNTED = ("this check counts your actions only once your schedule passes th
 
 
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
-                   minutes: int = 10, question: str = "", allowed: str | Iterable[str] | None = None,
+                   minutes: int = 10, question: str = "", allowed: str | Iterable[str] | None = "crash-recovery",
                    commands: Sequence[Any] | None = None, given: Sequence[dict[str, Any]] = ()) -> str:
     """Checks that your schedule violates a property of the `broken` system, but not of the `sound` one.
 
@@ -38,8 +38,8 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         question: the question to ask if the schedule violates nothing.
         allowed: the faults that the schedule may contain, as a list from "crash", "restart", "client_crash", "pause",
             "loss", "delay", "reorder", "duplicate", "timeout", "skew", "load_dice", "join", "lose_disk" and "lie".
-            "crash-recovery" stands for all but the last three, and None allows any action. Requests and repairs
-            are not faults.
+            The default, "crash-recovery", stands for all but the last three, so disks survive. None allows any action.
+            Requests and repairs are not faults.
         commands: the only commands that the student's requests may contain; None allows any.
         given: actions that the check adds to the student's. They are neither restricted nor counted.
 

@@ -9,7 +9,7 @@ import sys
 import warnings
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
-from functools import lru_cache, partial
+from functools import lru_cache
 from importlib.util import decode_source
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
@@ -157,15 +157,6 @@ def find_modules(cells: Iterable[str], read: Read) -> Modules:
                 break
             seen.add(stem)
     return modules
-
-
-def only_imported_by(cells: Iterable[str], others: Iterable[str], folder: Path) -> set[str]:
-    """Returns the paths of the modules in a folder that these cells import, and the `others` do not."""
-    theirs = find_modules(cells, partial(read_file, folder))
-    if not (paths := {*theirs.files, *theirs.problems}):
-        return paths
-    shared = find_modules(others, partial(read_file, folder))
-    return paths - {*shared.files, *shared.problems}
 
 
 def read_file(folder: Path, path: str) -> bytes | None:

@@ -1,6 +1,6 @@
 """Decides whether a request that goes unanswered in a run without faults counts against a system.
 
-Outside an exercise it always does. Some exercises never reply by design, so in a check it counts only if the cell has
+Outside an exercise it does, unless the system's `replies` says otherwise. In a check it counts only if the cell has
 the line `REQUIRED`, which the build adds once it has seen the model answer reply. The line is part of the check's text
 because that text is all that the notebook, nbval and the grader have in common.
 """
@@ -72,8 +72,14 @@ def judge_silence(silence: str, by_default: bool = True) -> bool:
         replies.silences.append(silence)
     if replies or _directive(cell):
         return are_replies_required()
+    return by_default and is_outside_checks()
+
+
+def is_outside_checks() -> bool:
+    """Whether a user is testing a system, as opposed to a check that is judging an answer."""
+    cell = _running_cell()
     is_validating = "NBGRADER_EXECUTION" in os.environ  # nbgrader's Validate button must agree with its autograder
-    return by_default and not (is_grading() or is_validating or _is_saved_as_check(cell))
+    return not (_current.get() or _directive(cell) or is_grading() or is_validating or _is_saved_as_check(cell))
 
 
 def are_replies_required() -> bool:

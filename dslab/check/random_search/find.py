@@ -7,12 +7,15 @@ from dataclasses import replace
 from typing import Any
 
 from dslab.check.consistency.properties import linearizable
+from dslab.check.emptiness import note_empty
+from dslab.check.liveness.expected_replies import is_outside_checks
 from dslab.check.liveness.progress import every_request_is_answered
 from dslab.check.random_faults import KINDS, Kind, read_kinds
 from dslab.sim import Client, NodeError, ScheduleError, System
 from dslab.sim.case import Case
-from dslab.sim.commands import warn_of_commands
+from dslab.sim.commands import misread, own_workload, warn_of_commands
 from dslab.sim.numpy_numbers import accepts_numpy
+from dslab.sim.user_warnings import is_called_by_user
 
 from .display import Progress, progress_line
 from .judge import Judge
@@ -41,7 +44,8 @@ def find_failure(
 
     To pass, a system must never fail, and must reach each `eventually` goal in some run and each `after_faults` goal in
     every run. A failure does not count if it needs a fault that the protocol's assumptions rule out, such as a lost
-    disk. A system without goals is "inconclusive" unless it answers every request in the first, fault-free run.
+    disk. The result is "inconclusive" if a request is never answered, although there was no fault or the faults have
+    ended. A system that is silent by design says so in its `replies`.
 
     Args:
         system: the system to run, with its properties. A course protocol's standard properties are added. For a program
@@ -52,7 +56,7 @@ def find_failure(
             faults, or else the default of `random_schedule`. Only "timeout" lets a timer run out early.
         workload: a list of commands to choose from, in which "{n}" stands for the number of the request, or a function
             `(random, number)` that returns a command. A dict such as {"command": "x", "client": "c2", "to": "n1"} also
-            says who asks whom. By default, the protocol's standard requests, or else ["x={n}", "x"].
+            says who asks whom. By default, the protocol's own commands, or else ["x={n}", "x"].
         cases: known runs, which are tried first.
         events: the maximum number of events, in each run and in all runs together. Shortening may use as many again.
         shorten: False returns the failing run as it was found.
@@ -65,7 +69,7 @@ def find_failure(
         If you press Ctrl-C, the result holds what was found so far.
 
     Raises:
-        DslabError: an argument is wrong.
+        DslabError: an argument is wrong, such as a command that the protocol would misread.
 
     Example:
         >>> from dslab import find_failure, linearizable, local_reads
@@ -78,12 +82,31 @@ def find_failure(
     _check_arguments(system, runs, seed, until, events, cases)
     if system.clients and getattr(system.classes[system.clients[0]], "asks_programs", False):
         return _run_search(_of_programs(system, kinds, workload, until, events), runs, seed, cases, shorten, progress)
+    is_users_workload = workload is not None and _is_called_by_user()
     chosen, workload = _choose_actions(system, offer := offer_of(system), kinds, workload)
     commands, requests = noting(workload)
+    if is_users_workload:
+        _refuse_misread(requests, system)
     judge = Judge(_with_promises(system, offer) if offer else system)
     found = _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
-    asked = [*(requests if "request" in chosen and runs else ()), *(act for case in cases for act in case.schedule)]
+    if is_users_workload and callable(workload):  # only now has a function shown its commands
+        _refuse_misread(requests, system)
+    asked = [*(requests if is_users_workload and runs else ()), *(act for case in cases for act in case.schedule)]
     return _with_misreading(found, warn_of_commands(asked, system))
+
+
+def _is_called_by_user() -> bool:
+    """The course's own checks send awkward commands on purpose."""
+    return is_called_by_user(or_by_command=True)
+
+
+def _refuse_misread(requests: Sequence[Any], system: System) -> None:
+    """Raises ScheduleError for a misread command. In a check that would cost points, so only its author is told."""
+    if sentence := misread(requests, system):
+        reason = f"The workload was not understood: {sentence}"
+        if is_outside_checks():
+            raise ScheduleError(reason)
+        note_empty(reason)
 
 
 def _of_programs(*arguments: Any) -> Any:
@@ -154,7 +177,7 @@ def _usual_workload(system: System, offer: Any) -> Workload | None:
     serves = any(hasattr(system.classes[server], "on_client_request") for server in system.servers)
     client = system.classes[system.clients[0]]
     asks_otherwise = any(getattr(client, name) is not getattr(Client, name) for name in ("invoke", "_ask", "send"))
-    return WRITES_AND_READS if serves or asks_otherwise else None
+    return own_workload(system, WRITES_AND_READS) if serves or asks_otherwise else None
 
 
 def _with_promises(system: System, offer: Any) -> System:

@@ -8,8 +8,8 @@ from dslab.check.failure import Failure
 from dslab.check.invariants import title_of
 from dslab.check.liveness.control_run import Request, find_silence, find_unanswered, open_requests, silent_run
 from dslab.check.liveness.end_of_faults import Calm
-from dslab.check.liveness.expected_replies import are_replies_required
-from dslab.check.liveness.progress import calmed
+from dslab.check.liveness.expected_replies import are_replies_required, is_outside_checks
+from dslab.check.liveness.progress import calmed, every_request_is_answered
 from dslab.sim import System, Trace
 from dslab.sim.case import Case
 from dslab.sim.schedule import Action
@@ -26,6 +26,11 @@ class Requests:
         self._examples: dict[tuple[str, str], Action] = {}  # by client and form of the command
         self._answered: set[tuple[str, str]] = set()
         self._suspects: list[tuple[int, Case]] = []  # the runs that ended with the longest waits, in µs
+        # A check says with its own goals what is due after the faults, and this goal has judged the requests already.
+        has_own_goals = every_request_is_answered in system.after_faults or (
+            system.after_faults and not is_outside_checks()
+        )
+        self._must_recover = system.replies == "always" and not has_own_goals
 
     def observe(self, case: Case, trace: Trace) -> None:
         """Records the requests of a random run that has passed."""
@@ -35,7 +40,7 @@ class Requests:
             if action["do"] == "request":
                 self._examples.setdefault(_form(action), action)
         waiting = open_requests(history)
-        if waiting and not self.system.after_faults and self._can_recover(trace):
+        if waiting and self._must_recover and self._can_recover(trace):
             self._suspects.append((trace.until_us - waiting[0]["invoked_us"], case))
             self._suspects = sorted(self._suspects, key=lambda suspect: -suspect[0])[:MOST_SUSPECTS]
 

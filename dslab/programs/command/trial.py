@@ -26,7 +26,7 @@ from ..limits import COMMAND_THREADS
 from ..node import Notices
 from ..source import MOST_BYTES, SUFFIXES, Source
 from ..workloads import answered, cluster, judge, until
-from ..workloads.judges import flush_hint, models, operations_of, too_few
+from ..workloads.judges import flush_hint, is_ignored, models, operations_of, too_few
 from ..workloads.system import SHORTEST_MS
 from . import progress
 from .measures import History, operation
@@ -220,6 +220,10 @@ def _judged(flags: argparse.Namespace, trial: Trial) -> Trial:
         due = [entry for entry in trial.history if answered([entry]) or not _is_excused(flags, trial, entry)]
         if missed := _unavailable(replace(trial, history=due), 1, "the echo workload"):
             return replace(missed, history=trial.history, broken="every echo")
+    if flags.availability is None and not trial.inputs.faults and (ignored := sum(map(is_ignored, trial.history))):
+        why = (f"{ignored:,} of {len(trial.history):,} requests got no reply, although there was no fault; to allow "
+               "that, pass --availability")
+        return replace(trial, verdict=UNKNOWN, why=why)
     return trial
 
 

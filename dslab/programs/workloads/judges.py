@@ -54,10 +54,16 @@ def operations_of(workload: str, history: Sequence[Entry]) -> list[Operation]:
     return [replace(op, do="broadcast") if (workload, op.do) == ("broadcast", "add") else op for op in found]
 
 
+def is_ignored(entry: Entry) -> bool:
+    """Whether the client gave up on a request, because not even an error came back."""
+    if entry["completed_us"] is None or entry["result"] != NO_ANSWER:
+        return False
+    return bool(entry["completed_us"] - entry["invoked_us"] >= SILENCE_US)
+
+
 def flush_hint(history: Sequence[Entry]) -> str:
     """The end of a sentence, if most requests met silence. An error that comes at once shows that output gets out."""
-    silent = sum(entry["completed_us"] is None or entry["result"] == NO_ANSWER
-                 and entry["completed_us"] - entry["invoked_us"] >= SILENCE_US for entry in history)
+    silent = sum(entry["completed_us"] is None or is_ignored(entry) for entry in history)
     return f"; {FLUSH}" if 2 * silent > len(history) else ""
 
 

@@ -174,4 +174,4 @@ def cluster(*, timeout: float | Callable[[list[int]], float] = TIMEOUT) -> Syste
     code, imports = code_and_imports(__name__, f"cluster({given.removeprefix(', ')})")
     return System({"n1": Primary, "n2": backup}, clients=2, client=Customer, network=Network(LATENCY, fifo=True),
                   options={option: timeout}, always=(one_primary, nothing_lost), name="failover", code=code,
-                  imports=imports)
+                  imports=imports, replies="never")  # c2 does not ask again if the backup refuses

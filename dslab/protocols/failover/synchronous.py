@@ -84,4 +84,5 @@ def cluster() -> System:
         name="synchronous replication",
         code=code,
         imports=imports,
+        replies="never",  # c2 does not ask again if the backup refuses
     )

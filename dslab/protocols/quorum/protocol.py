@@ -124,4 +124,5 @@ def assembled(module, usual, nodes, *, server, client, clients, latency, disk, a
                      **options}, {"latency": LATENCY, "disk": DISK, "clients": 1, **usual})
     code, imports = code_and_imports(usual["server"].__module__, f"cluster({nodes}{rest})")
     return System(server, nodes, clients=clients, client=client, network=Network(latency=latency), disk=disk,
-                  options=options, always=always, eventually=eventually, name=module, code=code, imports=imports)
+                  options=options, always=always, eventually=eventually, name=module, code=code, imports=imports,
+                  replies="without faults")  # a client gives up after `tries` attempts
