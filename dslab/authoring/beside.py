@@ -1,44 +1,65 @@
-"""The files beside a built notebook that its source uses, such as a module with its questions, and their trial."""
+"""The files that go with a built notebook, such as a module with its questions, and their trial."""
 
 from __future__ import annotations
 
 import re
-from dataclasses import replace
+from pathlib import Path
 
 from dslab.authoring.cells import BuildError, Source
-from dslab.authoring.folders import folder_of, notebook_place
+from dslab.authoring.folders import WORKSHOPS, all_sources_in, folder_of, is_workshop, notebook_place
 from dslab.authoring.notebooks import instructor_notebook
-from dslab.authoring.secret_modules import secret_modules_of_course
+from dslab.common.public_list import COURSE_FILES, COURSE_LIST, files_below, is_listed, read_lines
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of
-from dslab.grading.reading.support_files import Beside, read_beside
+from dslab.grading.reading.named_files import named_files
+from dslab.grading.reading.support_files import Beside, beside_of
+from dslab.grading.reading.unlisted_files import find_unlisted
 from dslab.grading.trial import Trial, try_assignment, unproved
 
 
 def files_beside(source: Source) -> Beside:
-    """What the grader would find there, but never a source: a lesson may have the word "source" in quotes.
+    """What the grader would find there: the public files that belong to this notebook, and `hidden/`.
 
     Raises:
-        BuildError: a file cannot be read, or they are too large.
+        BuildError: an exercise uses a file that is neither listed nor hidden, or the files cannot be read.
     """
-    folder, place = folder_of(source.path), notebook_place(source.path)
+    notebooks, place = folder_of(source.path), notebook_place(source.path)
+    folder, prefix = notebooks / place.parent, Path("notebooks", place.parent).as_posix() + "/"
     notebook = hand_in_of(instructor_notebook(source))
+    named = named_files(folder, [cell.source for cell in notebook.cells])
+    of_the_course = [name for name in named if COURSE_FILES.fullmatch(prefix + name)]
+    listed = _listed_files(source, folder, prefix)
+    # A file that only other notebooks name belongs to another week.
+    of_others = _named_by_others(source, folder) - set(named) if listed else set()
     try:
-        found = read_beside(folder / place, notebook)
-        # A package is taken whole, and the notebook knows neither its mutants nor other notebooks' hidden checks.
-        if any(name.endswith(".py") for name, _ in found.files):
-            secrets = {path.removeprefix(f"{place.parent}/") for path in secret_modules_of_course(folder)}
-            found = read_beside(folder / place, notebook, secrets=secrets)
+        beside = beside_of(folder, sorted({*of_the_course, *listed} - of_others))
     except HandInError as error:
         raise BuildError(source.path, 1, str(error)) from None
-    kept = [at for at, (name, _) in enumerate(found.files) if not name.startswith("source/")]
-    return found._replace(files=tuple(found.files[at] for at in kept), given=sum(at < found.given for at in kept))
+    graded = [cell for cell in notebook.cells if cell.dslab.get("role") in ("setup", "answer", "check")]
+    if advice := find_unlisted(folder, graded, dict(beside.files)).advice(f"notebooks/{COURSE_LIST}", prefix):
+        raise BuildError(source.path, 1, advice)
+    return beside
 
 
-def files_for_proofs(source: Source) -> Beside:
-    """As `files_beside`, with the secret files that only mutants use."""
-    cells = (replace(cell, tags=("solution",)) if "mutant" in cell.tags else cell for cell in source.cells)
-    return files_beside(replace(source, cells=tuple(cells)))
+def _listed_files(source: Source, folder: Path, prefix: str) -> list[str]:
+    """Return the lecturer's files in the notebook's folder that the course's list gives out."""
+    lines = read_lines(folder_of(source.path) / COURSE_LIST)
+    names = files_below(folder, folder) if lines else ()
+    return [
+        name
+        for name in names
+        if is_listed(prefix + name, lines)
+        and not COURSE_FILES.fullmatch(prefix + name)
+        and not name.startswith(f"{WORKSHOPS}/")
+    ]
+
+
+def _named_by_others(source: Source, folder: Path) -> set[str]:
+    """Return the files that the other sources name whose notebooks lie in the same folder."""
+    others = [path for path in all_sources_in(folder_of(source.path)) if path != source.path]
+    neighbours = [path for path in others if is_workshop(path) == is_workshop(source.path)]
+    files = [file for path in neighbours for file in (path.rglob("*.py") if path.is_dir() else [path])]
+    return set(named_files(folder, [file.read_text("utf-8", "replace") for file in files]))
 
 
 def try_source(source: Source) -> Trial:

@@ -12,7 +12,7 @@ from pathlib import Path
 import nbformat
 from nbformat import NotebookNode
 
-from dslab.authoring.beside import files_beside, files_for_proofs, grading_warnings, may_be_ungradable
+from dslab.authoring.beside import files_beside, grading_warnings, may_be_ungradable
 from dslab.authoring.cells import BuildError, Source, raise_together
 from dslab.authoring.compare import first_difference
 from dslab.authoring.course import Course, read_course
@@ -137,7 +137,7 @@ def _executed(source: Source, folder: Path, labs: Labs | None = None) -> Noteboo
                       'answered yet"')
         for module in (cell.path or source.path).parent.glob("*.py"):
             if f"No module named {module.stem!r}" in words:
-                words += f": move {module.name} to {folder}, because students do not get the sources"
+                words += f": move {module.name} to {folder} and list it in public.txt, since students get no sources"
         raise source.error(cell, words) from None
     add_pngs(notebook)
     return notebook
@@ -170,7 +170,8 @@ def _write(source: Source, notebook: NotebookNode, folder: Path) -> str:
 def _write_instructors(source: Source, folder: Path) -> str:
     """Writes the instructor's notebook and the files beside it; returns what was done."""
     place = notebook_place(source.path)
-    files = {(place.parent / name).as_posix(): data for name, data in files_beside(source).files}
+    beside = files_beside(source).copy_for(place.name)
+    files = {(place.parent / name).as_posix(): data for name, data in beside.items()}
     name = place.as_posix()
     files[name] = _bytes(instructor_notebook(source))
     with Output(folder, "instructor's notebooks", wait=True, private=True) as out:
@@ -220,7 +221,7 @@ def _check(source: Source, committed: Path, all_mutants: bool) -> list[str]:
         problems.append(f"{committed.name} is missing: {remedy}")
     except (ValueError, AttributeError, nbformat.ValidationError):
         problems.append(f"{committed.name} is not a valid notebook: {remedy}")
-    unproved = prove(source, fresh, beside=files_for_proofs(source), all_mutants=all_mutants)
+    unproved = prove(source, fresh, beside=files_beside(source), all_mutants=all_mutants)
     return problems + [f"{source.path.name}: {problem}" for problem in unproved]
 
 

@@ -12,7 +12,9 @@ from dslab.authoring.course import PART_NAME
 from dslab.authoring.folders import LESSON, all_sources_in, is_workshop, notebook_name
 from dslab.authoring.parts import Part
 from dslab.authoring.settings import suggestion
+from dslab.common.decoding import decode
 from dslab.common.outputs import replace_file
+from dslab.common.public_list import COURSE_LIST
 from dslab.common.terminal import command_line
 
 LONGEST_NAME = 40  # a cell's id begins with it, and has at most 64 characters
@@ -55,11 +57,20 @@ def write_new_part(folder: Path, place: str, template_file: Path | None = None) 
     (section / name).mkdir(parents=True, exist_ok=True)
     module.parent.mkdir(exist_ok=True)
     replace_file(module, given)
+    _add_line(folder / COURSE_LIST, f"notebooks/{module.relative_to(folder).as_posix()}")
     replace_file(section / name / LESSON, lesson)
     if not (section / name / "part.toml").exists():
         replace_file(section / name / "part.toml", _SETTINGS)
-    return (f"{module}: written\n{section / name / LESSON}: written\nIn {folder / 'source' / 'course.toml'}, {step}. "
+    return (f"{module}: written, and listed in {folder / COURSE_LIST}\n{section / name / LESSON}: written\n"
+            f"In {folder / 'source' / 'course.toml'}, {step}. "
             f'Then run "{command_line("build --changed")}".')
+
+
+def _add_line(path: Path, line: str) -> None:
+    """List a file for students, and keep the lecturer's own lines and comments."""
+    lines = decode(path.read_bytes()).text.splitlines() if path.is_file() else []
+    if line not in lines:
+        replace_file(path, "".join(f"{entry}\n" for entry in (*lines, line)))
 
 
 def hidden_check_warnings(part: Part) -> list[str]:

@@ -7,14 +7,25 @@ text for file names both leaked private files and missed needed ones.
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator
+import re
+from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from dslab.common.decoding import decode
 
 HIDDEN = "hidden"  # the folder beside a notebook whose files only the grader gets
+COURSE_LIST = "source/public.txt"  # in the folder of notebooks; its lines begin at the course folder
 _NOT_IN_A_FOLDER = (HIDDEN, "source", "__pycache__")
+# Beside the package and the notebooks, these files are the course's own, and need no line.
+COURSE_FILES = re.compile(
+    r"[^/]+|binder/(postBuild|jupyter_server_config\.py|(apt|runtime|requirements)\.txt)"
+    r"|\.devcontainer/(Dockerfile|devcontainer\.json)|\.readme/lab\.gif"
+    r"|notebooks/((workshops/|data/projects/)?README\.md|glossary\.md|studying\.md"
+    r"|data/(cells|course|notes|outline|problems)\.json|data/(chord|demers-rumours|pbs-table-4|raft-figure-16)\.csv"
+    r"|data/projects/(auction\.py|(weak|fair|strong)/((claims|tests)\.toml|(design|marks)\.md|service\.py))"
+    r"|data/projects/fair/failing-run\.json|workshops/questions/your_own_protocol\.py)"
+)
 
 
 class Listed(NamedTuple):
@@ -66,7 +77,28 @@ def find_listed(root: Path, lines: Iterable[str]) -> Listed:
 def files_below(root: Path, folder: Path) -> Iterator[str]:
     """Yield the paths, relative to `root`, that the line of this folder includes."""
     for here, folders, names in os.walk(folder):
-        folders[:] = [name for name in folders if not name.startswith(".") and name not in _NOT_IN_A_FOLDER]
+        folders[:] = filter(_is_in_a_folders_line, folders)
         for name in names:
             if not name.startswith("."):
                 yield Path(here, name).relative_to(root).as_posix()
+
+
+def is_listed(name: str, lines: Collection[str]) -> bool:
+    """Tell whether a path has a line of its own, or is included by the line of a folder."""
+    place = PurePosixPath(name)
+    for step in (place, *place.parents):
+        if step.as_posix() in lines:
+            return True
+        if not _is_in_a_folders_line(step.name):
+            break
+    return False
+
+
+def _is_in_a_folders_line(name: str) -> bool:
+    return not name.startswith(".") and name.casefold() not in _NOT_IN_A_FOLDER
+
+
+def lines_to_add(list_name: str, names: Iterable[str]) -> str:
+    """Return the end of a sentence that asks for these lines, each ready to paste."""
+    lines = "".join(f"\n    {name}" for name in names)
+    return f"add these lines to {list_name}:{lines}"

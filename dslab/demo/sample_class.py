@@ -51,7 +51,7 @@ def sample_files(section: Path = SECTION) -> dict[str, bytes]:
     names = {entry.question.id: entry.record_name for entry in catalogue_of(whole)}
     records = [_first_answers(sample["first_answers"], names, place) for place in range(len(students))]
     return {
-        **{f"instructor/{name}": data for name, data in files_beside(source).files},
+        **{f"instructor/{name}": data for name, data in files_beside(source).copy_for(INSTRUCTOR).items()},
         INSTRUCTOR: nbformat.writes(instructor_notebook(source)).encode(),
         "class.csv": _worksheet(students, source.points),
         HAND_INS: _download(students, records, source),

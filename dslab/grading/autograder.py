@@ -8,7 +8,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from dslab.common.outputs import replace_file
-from dslab.grading.reading.assignment import read_assignment, read_instructors
+from dslab.grading.reading.assignment import read_assignment
 from dslab.grading.reading.course_folders import for_assignment
 from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.grading.reading.hand_in_file import HandInError
@@ -84,7 +84,7 @@ def results_json() -> str:
     """Grades twice. What students see at once comes from a run that has no hidden check, file or solution."""
     (path,) = Path("source/assignment").glob("*.ipynb")
     assignment = for_container(read_assignment(path))
-    beside = read_beside(path, read_instructors(path))
+    beside = read_beside(path)
     handout = replace(visible_part(assignment), carries_forward=False)
     try:
         layers = safe_layers()

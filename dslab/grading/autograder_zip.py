@@ -16,7 +16,7 @@ from dslab.grading.cli import add_timeout
 from dslab.grading.reading.assignment import read_assignment, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, json_of, read_bytes
-from dslab.grading.reading.support_files import read_beside_assignment
+from dslab.grading.reading.unlisted_files import checked_beside
 
 _MARK = b"An autograder written by dslab"
 
@@ -29,7 +29,8 @@ def _archive(notebook: Path, timeout: float) -> bytes:
     if any(cell.kind == "code" and "stub" in cell.dslab for cell in source.cells):
         command = command_line("build --instructor FOLDER")
         raise HandInError(f"this is the student version: pass the notebook created by `{command}`")
-    files = {f"assignment/{name}": data for name, data in read_beside_assignment(notebook, source).files}
+    beside = checked_beside(notebook, source).copy_for(notebook.name)
+    files = {f"assignment/{name}": data for name, data in beside.items()}
     standard = with_usual_marks(json_of(read_bytes(notebook)), changed_marks(notebook))
     files[f"assignment/{notebook.stem}.ipynb"] = json.dumps(standard).encode()
     files["timeout.txt"] = f"{timeout}\n".encode()

@@ -29,7 +29,7 @@ from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
 from dslab.grading.reading.required_programs import lacking, provide_extras
 from dslab.grading.reading.submission_metadata import described
-from dslab.grading.reading.support_files import read_beside_assignment
+from dslab.grading.reading.unlisted_files import checked_beside
 from dslab.grading.running import worker
 from dslab.grading.running.batch import Graded, OwnAnswersError, grade_class
 from dslab.grading.running.dask_executor import Cluster
@@ -193,7 +193,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     """Grades a class and writes its reports."""
     notebook = read_instructors(options.assignment)
     assignment = assignment_of(notebook, options.assignment.stem)
-    beside = read_beside_assignment(options.assignment, notebook)
+    beside = checked_beside(options.assignment, notebook)
     own = None if options.grade_anyway else read_bytes(options.assignment)
     if not options.grade_anyway and (faults := faults_in_text(assignment, beside)):
         raise OwnAnswersError("\n".join(faults))

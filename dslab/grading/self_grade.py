@@ -21,9 +21,10 @@ from dslab.grading.memory_budget import ADVICE, NO_ROOM, MemoryBudget
 from dslab.grading.own_assignment import duplicates_in, own_assignment
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, read_notebook
 from dslab.grading.reading.module_files import modules_of
+from dslab.grading.reading.named_files import named_files
 from dslab.grading.reading.program_answers import Folders, folders_of
 from dslab.grading.reading.required_programs import lacking
-from dslab.grading.reading.support_files import Beside, read_beside
+from dslab.grading.reading.support_files import Beside, beside_of
 from dslab.grading.running import worker
 from dslab.grading.running.merge import merge
 from dslab.grading.scoring.newer_python import python_warning
@@ -76,9 +77,12 @@ def _files(assignment: Assignment, notebook: HandIn, path: Path) -> tuple[Beside
             setups = [cell.text for cell in assignment.cells if cell.role == "setup"]
             merged = replace(merged, own=(*setups, *merged.own))
         modules = modules_of(assignment, notebook, merged, partial(read_file, path.parent))
-    theirs = modules.packages - {top_level(name) for name, _ in read_beside(path, given).files} if any(modules) else ()
-    beside = read_beside(path, notebook, without={*theirs, "dslab", *sys.stdlib_module_names})
-    return beside._replace(given=len(beside.files)), modules  # nothing in a student's own folder is secret
+    is_build = bool(BUILDS.keys() & assignment.stubs)  # whose text suggests a name for the student's own module
+    texts = [cell.source for cell in notebook.cells if cell.kind == "code" or not is_build]
+    given_files = named_files(path.parent, [cell.source for cell in given.cells if cell.source in texts])
+    theirs = modules.packages - set(map(top_level, given_files))
+    names = named_files(path.parent, texts, without={*theirs, "dslab", *sys.stdlib_module_names})
+    return beside_of(path.parent, names, with_hidden=False), modules
 
 
 def _lost_checks(assignment: Assignment) -> list[str]:

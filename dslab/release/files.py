@@ -13,6 +13,7 @@ from dslab.commands.ready import VERSION, version_in
 from dslab.commands.setup.environment import SetupError
 from dslab.common.outputs import RECORD, drafted
 from dslab.common.places import PACKAGE as PACKAGE
+from dslab.common.public_list import HIDDEN
 
 Files = dict[str, bytes]  # by their paths in the course's folder, with forward slashes
 
@@ -50,6 +51,11 @@ def is_notebook(name: str) -> bool:
     return name.startswith("notebooks/") and name.endswith(".ipynb") and not name.startswith(SOURCES)
 
 
+def is_hidden(name: str) -> bool:
+    """True for a path in the folder beside a notebook that only the grader reads."""
+    return name.casefold().startswith((f"notebooks/{HIDDEN}/", f"notebooks/workshops/{HIDDEN}/"))
+
+
 def names_below(folder: Path, part: str = "") -> Iterator[str]:
     """The paths of the files in a course's folder, or in one part of it."""
 
@@ -70,7 +76,7 @@ def parts_for_students(package: bool) -> tuple[str, ...]:
 
 def is_for_students(name: str, package: bool) -> bool:
     """True if students receive this file. With `package` they also get all that `lab` needs to set up."""
-    return name.split("/")[0] in parts_for_students(package) and not name.startswith(SOURCES)
+    return name.split("/")[0] in parts_for_students(package) and not (name.startswith(SOURCES) or is_hidden(name))
 
 
 def omitted_in(files: Files) -> set[str]:

@@ -12,6 +12,7 @@ from dslab.common.arguments import Parser
 from dslab.common.contents import read_outline, why_outdated
 from dslab.common.disk_space import why_no_room
 from dslab.common.outputs import Output, OutputError
+from dslab.common.public_list import lines_to_add
 from dslab.common.terminal import command_line
 from dslab.release.binder import launch_link, link_in, starting_at, with_link
 from dslab.release.colab import LINKS, address_in, copy_of, git_address, with_colab
@@ -32,7 +33,8 @@ from dslab.release.files import (
 from dslab.release.front_page import front_page_report, with_front_page
 from dslab.release.git import ask
 from dslab.release.given import file_hash, from_json, given_in, given_until, to_json
-from dslab.release.selection.decision import Selection, select, why_held
+from dslab.release.selection.decision import NOT_LISTED, PUBLIC, Selection, select
+from dslab.release.selection.safety_net import why_refused
 from dslab.release.solutions import Solutions
 
 
@@ -98,6 +100,7 @@ def _release(selection: Selection, root: Path, folder: Path, package: bool, solu
             address = address_in(folder) if colab is None else colab
             if address not in ("", "none") and package:
                 files = with_colab(files, git_address(address))
+            _refuse_unlisted(selection, folder)
             _refuse_changed_leaks(selection, files, folder)
             link = link_in(read(folder / "README.md") or b"") if binder is None else binder
             if link and package:
@@ -131,25 +134,29 @@ def _answered_in(model_answers: bytes) -> set[str]:
     return set(re.findall(r"---- model answer: (\S+) ----", model_answers.decode("utf-8", "replace")))
 
 
+def _refuse_unlisted(selection: Selection, folder: Path) -> None:
+    """Students may need a file of an earlier release, so only the lecturer can say whether it should go."""
+    released = dict(from_json(read(folder / RELEASED))).keys() & set(names_below(folder))
+    if unlisted := sorted(name for name in released if selection.held.get(name) == NOT_LISTED):
+        raise CourseError(f"Nothing was released, because {folder} has files from an earlier release that are not "
+                          f"listed. Delete them there, or {lines_to_add(PUBLIC, unlisted)}")
+
+
 def _refuse_changed_leaks(selection: Selection, files: Files, folder: Path) -> None:
     """`_put` removes what an earlier release should not have had, but never a file that somebody has changed."""
     earlier = from_json(read(folder / RELEASED))
     for name in sorted(dict(earlier).keys() & set(names_below(folder)) - files.keys()):
         data = (folder / name).read_bytes()
-        if (name, file_hash(data)) not in earlier and (why := selection.why(name) or why_held(data, selection.secrets)):
+        if (name, file_hash(data)) not in earlier and (why := why_refused(data, selection.secrets)):
             raise CourseError(f"{folder / name} was changed after its release and is not meant for students ({why}): "
                               f"move it out of {folder}")
 
 
-def _report_folder(selection: Selection, files: Files, folder: Path, before: set[str]) -> Iterator[str]:
-    """Name the leaks that have left a release's folder, and those that somebody has put there by hand."""
+def _report_folder(selection: Selection, files: Files, folder: Path) -> Iterator[str]:
+    """Name the leaks that somebody has put into a release's folder by hand."""
     present = set(names_below(folder))
-    if leaked := sorted(filter(selection.why, before - present)):
-        yield ("Warning: an earlier release contained these files. They have been removed, but may remain in students' "
-               "copies and in Git:")
-        yield from (f"  {name}" for name in leaked)
     for name in sorted(present - files.keys()):
-        if why := why_held((folder / name).read_bytes(), selection.secrets):
+        if why := why_refused((folder / name).read_bytes(), selection.secrets):
             yield f"Warning: move {folder / name} elsewhere before students get the folder. It was not released: {why}"
 
 
@@ -206,10 +213,10 @@ def main(argv: Sequence[str]) -> int:
     try:
         refuse_stale(ROOT / "notebooks")
         solutions = Solutions.asked(ROOT, options.solutions, options.withdraw, options.closed)
-        selection, before = _selected(ROOT, not options.notebooks_only), set(names_below(options.course))
+        selection = _selected(ROOT, not options.notebooks_only)
         warnings = refuse_ungradable(ROOT / "notebooks")
         files = _release(selection, ROOT, options.course, not options.notebooks_only, solutions, link, colab)
-        warnings += [*_report_folder(selection, files, options.course, before), *_report_plan(ROOT / "notebooks")]
+        warnings += [*_report_folder(selection, files, options.course), *_report_plan(ROOT / "notebooks")]
     except OSError as error:
         place = error.filename or options.course
         raise CourseError(why_no_room(error, place) or f"The release stopped at {place} ({error.strerror or error}): "

@@ -11,8 +11,8 @@ from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.proofs import leaks
 from dslab.authoring.source import read_source
 from dslab.common.outputs import RECORD
-from dslab.grading import release
 from dslab.marks.reports_folder import written_in
+from dslab.release import assignment as release
 
 
 def test_the_instructor_gets_the_newest_questions_and_no_source(course, text):

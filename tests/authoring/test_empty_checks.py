@@ -14,7 +14,7 @@ from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
 from dslab.check.liveness.expected_replies import OPTIONAL, REQUIRED
 from dslab.grading import cli as grade
-from dslab.grading import release
+from dslab.release import assignment as release
 from dslab.week import cli as week
 
 pytestmark = pytest.mark.slow

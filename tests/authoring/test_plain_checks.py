@@ -13,15 +13,14 @@ from dslab.authoring import cli
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import read_source
 from dslab.check.exercises.feedback import CheckFailed
-from dslab.grading import release
 from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
-from dslab.grading.reading.support_files import NOTHING, read_beside
+from dslab.grading.reading.support_files import NOTHING
 from dslab.grading.trial import try_assignment
+from dslab.release import assignment as release
 from dslab.release.files import CourseError
 from dslab.release.release import refuse_ungradable
-from dslab.release.selection.decision import select
 from dslab.sandbox import confinement
 from dslab.widgets.progress.record import Record
 
@@ -244,24 +243,3 @@ def test_nbgraders_model_answer_is_tried_where_the_machine_can(monkeypatch):
     monkeypatch.setattr(confinement, "why_too_reduced", lambda layers: "no sandbox")
     faults, (remark,) = try_assignment(nbgraders("assert one() == 2"), NOTHING)
     assert "not tested" in remark and not faults
-
-
-def test_a_module_that_only_hidden_checks_import_is_not_given_out(tmp_path):
-    folder = tmp_path / "notebooks"
-    (folder / "questions").mkdir(parents=True)
-    files = {
-        "questions/given.py": "",
-        "questions/secret.py": "import key\nopen('key.csv')",
-        "key.py": "",
-        "key.csv": "",
-    }
-    for name, text in files.items():
-        (folder / name).write_text(text)
-    hidden = '\n# %% name="hello-hidden" tags=["hidden"] points=1\nfrom questions import secret\n'
-    source = written(folder, text=SOURCE.replace("@message", "import questions.given\n\n@message") + hidden)
-    beside = read_beside(folder / "hello.ipynb", hand_in_of(instructor_notebook(source)))
-    assert set(dict(beside.files)) == set(files)
-    assert list(dict(beside.files[: beside.given])) == ["questions/given.py"]
-    (folder / "source/public.txt").write_text("notebooks/")
-    given = select(tmp_path, ["notebooks"]).files
-    assert [name for name in given if name.endswith(".py")] == ["notebooks/questions/given.py"]

@@ -13,9 +13,9 @@ from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import parse_source
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
-from dslab.grading.release import student_version
 from dslab.grading.running.merge import merge
 from dslab.release.answer_helpers import defined_by, missing_helpers
+from dslab.release.assignment import student_version
 from dslab.widgets.progress.answers import last_run
 
 SOURCE = '''\

@@ -8,8 +8,8 @@ import pytest
 
 from dslab.grading.reading.assignment import assignment_of, missing_assert, read_assignment
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of
-from dslab.grading.release import release
 from dslab.grading.running.merge import merge
+from dslab.release.assignment import release
 
 
 def cell(source, grade_id=None, cell_id=None, **keys):

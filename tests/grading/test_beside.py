@@ -1,4 +1,4 @@
-"""The files that an assignment uses go with it, and nobody else's."""
+"""The files in an assignment's list go with it, and nobody else's."""
 
 from __future__ import annotations
 
@@ -14,8 +14,10 @@ from test_assignment import cell, nbgrader
 
 from dslab.grading.reading import support_files
 from dslab.grading.reading.hand_in_file import HandInError, read_notebook
+from dslab.grading.reading.named_files import named_files
 from dslab.grading.reading.support_files import read_beside
-from dslab.grading.release import main
+from dslab.release.assignment import main
+from tests.release.test_selection import put, zipped
 
 SETUP = """
 import csv, helpers
@@ -40,12 +42,13 @@ OTHERS = [
 def folder(tmp_path):
     """An assignment in a folder as people have it."""
     place = tmp_path / "course"
-    for name in [*GIVEN, *OTHERS, "expected.txt"]:
+    for name in [*GIVEN, *OTHERS, "hidden/expected.txt"]:
         (place / name).parent.mkdir(parents=True, exist_ok=True)
         (place / name).write_text(f"# {name}")
     (place / "helpers.py").write_text('MORE = "more.csv"')
     (place / "tools/draw.py").write_text("plot = print")
-    (place / "expected.txt").write_text("81")
+    (place / "hidden/expected.txt").write_text("81")
+    (place / "hw1.public.txt").write_text("helpers.py\nmap.png\nmore.csv\nparts/\nsetup.py\ntable.csv\ntools")
     notebook = nbgrader(test=TEST + "### END HIDDEN TESTS")
     notebook["cells"][0]["source"] = SETUP
     notebook["cells"].insert(0, cell("![a map](map.png)") | {"cell_type": "markdown"})
@@ -53,11 +56,60 @@ def folder(tmp_path):
     return place
 
 
-def test_what_the_notebook_names_is_taken(folder):
-    """Tables, pictures, modules and what those name; what only a hidden test names is not for students."""
-    found = read_beside(folder / "hw1.ipynb", read_notebook(folder / "hw1.ipynb"))
+def test_what_is_listed_is_given_and_hidden_files_go_by_both_names(folder):
+    found = read_beside(folder / "hw1.ipynb")
     assert sorted(name for name, _ in found.files[: found.given]) == GIVEN
-    assert [name for name, _ in found.files[found.given :]] == ["expected.txt"]
+    assert [name for name, _ in found.files[found.given :]] == ["hidden/expected.txt", "expected.txt"]
+
+
+def test_a_student_finds_the_given_files_without_a_list(folder):
+    texts = [one.source for one in read_notebook(folder / "hw1.ipynb").cells]
+    assert sorted(named_files(folder, texts)) == GIVEN
+
+
+def test_answers_never_run_beside_a_notebook_with_solutions(folder):
+    put(folder, {"hw1.public.txt": "."})
+    assert not [name for name, _ in read_beside(folder / "hw1.ipynb").files if name.endswith((".ipynb", "_config.py"))]
+
+
+def add_line(folder, line):
+    with (folder / "hw1.public.txt").open("a") as file:
+        file.write(f"\n{line}")
+
+
+@pytest.mark.parametrize(
+    ("line", "files", "cause"),
+    [
+        ("tabel.csv", {}, "there is no such file"),
+        ("../outside.txt", {}, "there is no such file"),
+        ("hidden/expected.txt", {}, "never get a file of hidden/"),
+        ("starter.zip", {"starter.zip": zipped("TOKEN=1", "starter/.env")}, "an archive with a dot-file"),
+        ("", {"parts/class.csv": "Username,Name\np1,A One"}, "a class list"),
+        ("", {"parts/2.txt": "81"}, "a copy of hidden/expected.txt"),
+        ("tests.zip", {"tests.zip": zipped(TEST.splitlines()[-1])}, "reveals a line of the hidden check"),
+        ("notes.md", {"notes.md": "See [the plan](plan.txt).", "plan.txt": ""}, "hw1.public.txt:\n    plan.txt"),
+    ],
+)
+def test_a_release_stops_at_a_list_that_is_unsafe_or_incomplete(folder, tmp_path, capsys, line, files, cause):
+    add_line(put(folder, files), line)
+    assert main([str(folder / "hw1.ipynb"), "--out", str(tmp_path / "out")]) == 1
+    assert cause in capsys.readouterr().err and not (tmp_path / "out").exists()
+
+
+@pytest.mark.slow
+def test_a_release_names_the_file_without_which_the_model_answers_fail(folder, tmp_path, capsys):
+    put(folder, {"hw1.public.txt": "\n".join(set(GIVEN) - {"table.csv"})})
+    assert main([str(folder / "hw1.ipynb"), "--out", str(tmp_path / "out")]) == 1
+    assert "hw1.public.txt:\n    table.csv\n" in capsys.readouterr().err
+
+
+@pytest.mark.slow
+def test_a_release_stops_if_an_earlier_one_has_an_unlisted_file(folder, tmp_path, capsys):
+    arguments = [str(folder / "hw1.ipynb"), "--out", str(tmp_path / "out")]
+    assert main(arguments) == 0
+    put(folder, {"hw1.public.txt": "\n".join(set(GIVEN) - {"more.csv"})})
+    assert main(arguments) == 1
+    assert "hw1.public.txt:\n    more.csv\n" in capsys.readouterr().err
 
 
 @pytest.mark.slow
@@ -78,20 +130,13 @@ def test_they_are_released_with_it(folder, tmp_path, capsys):
 
 
 def test_too_much_is_refused(folder, monkeypatch):
-    """The limits are said; a folder that has too much was perhaps not meant."""
-    notebook = read_notebook(folder / "hw1.ipynb")
     monkeypatch.setattr(support_files, "MAX_FILES", 5)
     with pytest.raises(HandInError, match="the limit is 5 files and 100 MB"):
-        read_beside(folder / "hw1.ipynb", notebook)
-    monkeypatch.setattr(support_files, "MAX_FILES", 1)
-    for name in ("helpers.py", "map.png", "more.csv", "setup.py", "table.csv"):
-        (folder / name).unlink()
-    assert [name for name, _ in read_beside(folder / "hw1.ipynb", notebook).files] == ["expected.txt"]
+        read_beside(folder / "hw1.ipynb")
 
 
 def test_a_take_away_cell_brings_none_of_the_files_that_it_would_write(tmp_path):
     for name in ("answer.py", "counter.py", "helpers.py"):
         (tmp_path / name).write_text("mine = 1\n")
-    cells = [cell("import helpers"), cell("%%take_away serve counter.py\nfrom answer import serve")]
-    (path := tmp_path / "a.ipynb").write_text(json.dumps({"cells": cells, "metadata": {}, "nbformat": 4}))
-    assert [name for name, _ in read_beside(path, read_notebook(path)).files] == ["helpers.py"]
+    cells = ["import helpers", "%%take_away serve counter.py\nfrom answer import serve"]
+    assert named_files(tmp_path, cells) == ["helpers.py"]

@@ -21,9 +21,10 @@ from hand_ins.courses import Course
 
 from dslab.grading.reading.assignment import read_assignment
 from dslab.grading.reading.hand_in_file import hand_in_of
-from dslab.grading.reading.support_files import read_beside
-from dslab.grading.release import student_version
+from dslab.grading.reading.named_files import named_files
+from dslab.grading.reading.support_files import beside_of
 from dslab.grading.running import worker
+from dslab.release.assignment import student_version
 from dslab.sandbox import confinement
 from tests import places
 
@@ -215,7 +216,7 @@ def test_old_assignments_get_the_points_that_nbgrader_gives(tmp_path):
             for file in [*(INPUTS / name).glob("*.py"), *(INPUTS / name).glob("*.csv")]:
                 shutil.copy(file, source)
             assignment = read_assignment(source / f"{name}.ipynb")
-            beside = read_beside(source / f"{name}.ipynb", hand_in_of(notebook))
+            beside = beside_of(source, named_files(source, [one.source for one in hand_in_of(notebook).cells]))
             for path in (INPUTS / name / "hand-ins").rglob("*.ipynb"):
                 if path.stem == "spread-reads-a-data-file":  # which here another notebook has beside it
                     continue

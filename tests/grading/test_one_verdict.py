@@ -11,7 +11,6 @@ from textwrap import indent
 import pytest
 
 from dslab.grading.reading.assignment import read_assignment
-from dslab.grading.reading.hand_in_file import read_notebook
 from dslab.grading.reading.support_files import read_beside
 from dslab.grading.running import worker
 from dslab.sandbox import confinement
@@ -138,14 +137,14 @@ def _close():
 
 def graded(assignment, hand_in, own=False):
     layers = tuple(layer.name for layer in confinement.probe() if layer.works)
-    beside = read_beside(assignment, read_notebook(assignment))
+    beside = read_beside(assignment)
     task = worker.Task(read_assignment(assignment), "ann", hand_in.read_bytes(), 30.0, layers, beside.key, own)
     return worker.grade_task(task, beside)
 
 
 def passed_in_a_notebook(path):
     names = {"__name__": "__main__"}
-    with among(read_beside(path, read_notebook(path))):
+    with among(read_beside(path)):
         assignment = read_assignment(path)
         ran = {part.id: run_cell(part, assignment.solutions, names).what for part in assignment.cells}
     return {name for name, outcome in ran.items() if name.endswith("-check") and outcome == "passed"}

@@ -6,12 +6,12 @@ import sys
 import pytest
 from IPython.core.interactiveshell import InteractiveShell
 
-from dslab.grading import release
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.running import worker
 from dslab.grading.running.lower_result import CHANGES_ARGUMENT
+from dslab.release import assignment as release
 from dslab.sandbox import confinement
 from tests.grading.assignments.sheet import answer, cell, check
 
@@ -128,7 +128,9 @@ def test_release_refuses_a_last_value_that_could_mean_anything(tmp_path, capsys,
     assert ("cannot read as a verdict" in capsys.readouterr().err) == is_refused
 
 
-KEEPS_LIST = "class f:\n    def __init__(self, xs):\n        self.xs = xs\n    def push(self, x):\n        self.xs.append(x)"
+KEEPS_LIST = (
+    "class f:\n    def __init__(self, xs):\n        self.xs = xs\n    def push(self, x):\n        self.xs.append(x)"
+)
 CHANGES = {
     "sorted in place": (SORTS_IN_PLACE, "xs = [3, 1, 2]\nassert f(xs) == [1, 2, 3]\nassert xs == [3, 1, 2]"),
     "by keyword": (SORTS_IN_PLACE, "xs = [3, 1, 2]\nf(xs=xs)\nassert xs == [3, 1, 2]"),
@@ -139,7 +141,10 @@ CHANGES = {
     "a given object": ("def f(box):\n    box.items = [1]", "box = Box([])\nf(box)\nassert box == Box([])"),
     "an array": ("def f(a):\n    a += 1", "import numpy\na = numpy.zeros(2)\nf(a)\nassert not a.any()"),
     "a graph": ("def f(g):\n    g.remove_node(0)", "import networkx\ng = networkx.path_graph(3)\nf(g)\nassert 0 in g"),
-    "before raising": ("def f(xs):\n    xs.pop()\n    1 / 0", "xs = [1]\ntry:\n    f(xs)\nexcept Exception:\n    assert xs"),
+    "before raising": (
+        "def f(xs):\n    xs.pop()\n    1 / 0",
+        "xs = [1]\ntry:\n    f(xs)\nexcept Exception:\n    assert xs",
+    ),
     "by a later call": (KEEPS_LIST, "xs = []\nstack = f(xs)\nstack.push(1)\nassert xs == []"),
 }
 

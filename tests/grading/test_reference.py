@@ -14,7 +14,6 @@ from test_assignment import cell
 
 from dslab.grading.cli import main
 from dslab.grading.reading.assignment import read_assignment
-from dslab.grading.reading.hand_in_file import read_notebook
 from dslab.grading.reading.support_files import read_beside
 from dslab.grading.running import worker
 from dslab.sandbox import confinement
@@ -107,7 +106,7 @@ def test_the_first_thing_that_went_wrong_is_told(folder):
         for place, text, why in STOPS:
             cells = [one | ({"source": text} if number == place else {}) for number, one in enumerate(made["cells"])]
             path.write_text(json.dumps(made | {"cells": cells}))
-            beside = read_beside(path, read_notebook(path))
+            beside = read_beside(path)
             task = worker.Task(read_assignment(path), "", path.read_bytes(), 2.0, layers, beside.key, own=True)
             assert worker.grade_task(task, beside)["why"].startswith(why)
     finally:

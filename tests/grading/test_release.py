@@ -17,8 +17,8 @@ from hand_ins.courses import Course
 from dslab.common.first_answers import IN_NOTEBOOK, stored
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
-from dslab.grading.release import ReleaseError, changes, main, student_version
 from dslab.grading.running.merge import merge
+from dslab.release.assignment import ReleaseError, changes, main, student_version
 
 
 @pytest.fixture(params=["functions", "protocol", "sheet"])

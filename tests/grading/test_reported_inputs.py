@@ -9,8 +9,9 @@ import sys
 
 import pytest
 
-from dslab.grading import cli, release
+from dslab.grading import cli
 from dslab.marks import cli as gradebook
+from dslab.release import assignment as release
 from tests import places
 
 INPUTS = places.INPUTS / "grading"

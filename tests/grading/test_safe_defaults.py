@@ -10,14 +10,16 @@ from pathlib import Path
 
 import pytest
 
+import dslab
 from dslab.authoring.notebooks import student_notebook
+from dslab.check.exercises.last_value import is_no_failure
 from dslab.grading import cli as grade
-from dslab.grading import release
 from dslab.grading.own_code import is_own_project
 from dslab.grading.reading.assignment import assignment_of, missing_assert, read_assignment
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.scoring.own_exercises import empty_tests, shipped_checks
 from dslab.project import cli as project
+from dslab.release import assignment as release
 from dslab.week import cli as week
 from tests import places
 from tests.authoring.test_plain_checks import SOURCE, written
@@ -86,6 +88,17 @@ def test_a_teams_project_is_not_run_unconfined(tmp_path, monkeypatch, capsys, fl
     monkeypatch.chdir("teams/a")
     assert project.main([".", flag]) == 2
     assert capsys.readouterr().err.count("--teams") == 2 and not (tmp_path / "ran").exists()
+
+
+@pytest.mark.parametrize("function", [dslab.watch_project, dslab.search_project])
+def test_a_cell_does_not_run_a_teams_project_either(tmp_path, monkeypatch, function):
+    monkeypatch.chdir(make_home(tmp_path) / "notebooks")
+    dslab.new_project("teams/a", "stock")
+    with Path("teams/a/service.py").open("a", encoding="utf-8") as service:
+        service.write("\nopen('ran', 'w').close()\n")
+    with pytest.raises(dslab.DslabError, match="is_mine=True"):
+        function("teams/a")
+    assert not Path("ran").exists()
 
 
 @pytest.mark.parametrize(("place", "is_own"), [(".", True), ("notebooks", True), ("hand-ins", False)])
@@ -161,9 +174,9 @@ def test_a_last_value_gets_one_verdict_in_a_students_own_checks(tmp_path, value,
 @pytest.mark.parametrize("text", ["Greeter is None  # Greeter is None", "assert Greeter\nisinstance(Greeter, int)"])
 def test_the_notebook_sees_a_last_value_too(tmp_path, text):
     built = student_notebook(written(tmp_path, text=SOURCE.replace("assert SEARCH", text))).cells[-1].source
-    body = built.partition("):\n")[2]
+    body = built.split("\n", 2)[2]
     with pytest.raises(AssertionError):
-        exec(f"if True:\n{body}", {"Greeter": object})
+        exec(f"if True:\n{body}", {"Greeter": object, "_is_no_failure": is_no_failure})
 
 
 @pytest.mark.slow

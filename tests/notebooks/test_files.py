@@ -8,7 +8,7 @@ from dslab.authoring.course import read_course, sources_in
 from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_name, notebook_place
 from dslab.authoring.source import read_source
 from dslab.grading.reading.hand_in_file import read_notebook
-from dslab.grading.release import main as release
+from dslab.release.assignment import main as release
 from dslab.view.words import UNANSWERED
 from dslab.widgets.charts.chart import NO_RUN
 from tests.cases import each_notebook

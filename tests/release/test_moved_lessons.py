@@ -18,8 +18,8 @@ from dslab.authoring.source import read_source
 from dslab.authoring.worked import explanations
 from dslab.commands.main import main
 from dslab.common.contents import read_outline
-from dslab.grading.release import student_version
 from dslab.lite import update as site
+from dslab.release.assignment import student_version
 from dslab.release.cells import exercise_of, key, new_cell, parse, to_bytes
 from dslab.release.files import RELEASED
 from dslab.release.given import given_in, to_json

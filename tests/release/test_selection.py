@@ -50,9 +50,8 @@ def put(root, files):
 
 def decide(root, files):
     """The folders are listed, so that only the search for secrets holds a file back."""
-    return select(
-        put(root, {SOURCE: LESSON, PUBLIC: "notebooks/\ndslab/\nbinder/"} | files), parts_for_students(package=True)
-    )
+    folders = {name.partition("/")[0] for name in files}
+    return select(put(root, {SOURCE: LESSON, PUBLIC: "\n".join(folders)} | files), parts_for_students(package=True))
 
 
 def zipped(data, name="a"):
@@ -85,27 +84,21 @@ DISGUISES = {
 
 
 @pytest.mark.parametrize("disguise", DISGUISES)
-def test_secrets_are_held_back_in_a_form_in_which_a_handout_goes_out(tmp_path, disguise):
+def test_secrets_are_refused_in_a_form_in_which_a_handout_goes_out(tmp_path, disguise):
     secret = {"notebooks/a.dat": SOLUTION, "dslab/b.py": CHECK, "binder/c": RESERVED}
     texts = secret | {"notebooks/d.dat": "def needed(servers):\n    return servers // 2  # why is this wrong?"}
     selection = decide(tmp_path, {name: DISGUISES[disguise](text) for name, text in texts.items()})
-    assert selection.held.keys() == secret.keys() and all(SOURCE in why for why in selection.held.values())
+    assert selection.faults.keys() == secret.keys() and all(SOURCE in why for why in selection.faults.values())
     assert selection.own == [*selection.files] == ["notebooks/d.dat"]
 
 
-def test_backups_are_told_from_files_with_such_words_in_their_names(tmp_path):
-    honest = [
-        "a.md",
-        "zero-copy.pdf",
-        "primary-backup.md",
-        "old-leader.csv",
-        "paper (1).pdf",
-        "copy.py",
-        "flink-checkpoint.pdf",
-    ]
-    backups = ["a.md~", "a.md.kept-2", "b.BAK", "b.py.orig", "b-Copy1.py", "a copy 2.md", "source copy/a.svg"]
-    selection = decide(tmp_path, {f"notebooks/{name}": "text" for name in honest + backups})
-    assert selection.files.keys() == {f"notebooks/{name}" for name in honest}
+@pytest.mark.parametrize(
+    ("member", "is_refused"),
+    [("starter/.env", True), (".git/config", True), ("a/.gitignore", False), ("_rels/.rels", False), ("./a", False)],
+)
+def test_not_even_its_own_line_releases_an_archive_with_a_private_dot_file(tmp_path, member, is_refused):
+    files = {"notebooks/starter.zip": gzip.compress(zipped("text", member)), PUBLIC: "notebooks/starter.zip"}
+    assert ("notebooks/starter.zip" in decide(tmp_path, files).faults) == is_refused
 
 
 def test_an_output_among_the_notebooks_is_known_by_its_record_under_another_name(tmp_path):
@@ -134,22 +127,12 @@ def test_a_gradebook_is_known_whatever_its_column_of_marks_is_called(tmp_path):
     assert selection.own == ["notebooks/d", "notebooks/e", "notebooks/f", "notebooks/j"]
 
 
-def test_the_files_of_an_unpacked_hand_in_stay_with_it_and_a_handout_beside_it_does_not(tmp_path):
-    def notebook(source, **about):
-        cell = {"cell_type": "code", "id": "half", "source": source, "metadata": {"dslab": about}}
-        return json.dumps({"cells": [cell], "metadata": {"dslab": {"kind": "student"}}})
-
-    hand_in = notebook("import given, mine\nopen('run 1.csv')", role="answer", exercise="half")
-    places = ["late.ipynb", "class/s1/a.ipynb", "class/s2/b.ipynb", "12-own (1)/12-own.ipynb", "c/s3_17_801_a.ipynb"]
-    theirs = ["run 1.csv", "deep/log.py", "class/s1/essay.md", "12-own (1)/essay.md", "c/s3_17_802_essay.md"]
-    honest = ["given.py", "reading.md", "c/trace_17_802_a.csv"]
-    files = (
-        dict.fromkeys(places, hand_in)
-        | dict.fromkeys(theirs + honest, "text")
-        | {"mine.py": "from deep.log import Log", "source/13_more.py": "", "13-more.ipynb": notebook("import given")}
-    )
-    selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in files.items()})
-    assert set(selection.own) == {f"notebooks/{name}" for name in honest}
+def test_a_hand_in_in_a_listed_folder_stops_the_release(tmp_path):
+    cell = {"cell_type": "code", "id": "half", "source": "x = 1"}
+    cell["metadata"] = {"dslab": {"role": "answer", "exercise": "half"}}
+    hand_in = json.dumps({"cells": [cell], "metadata": {"dslab": {"kind": "student"}}})
+    with pytest.raises(CourseError, match=r"late\.ipynb: a hand-in"):
+        decide(tmp_path, {"notebooks/class/late.ipynb": hand_in}).check()
 
 
 def test_a_second_decision_sees_what_has_changed(tmp_path):
@@ -179,7 +162,7 @@ def test_a_secret_in_a_file_that_the_course_needs_is_refused(tmp_path, name, sta
 
 def test_a_leak_leaves_an_earlier_release_unless_somebody_has_changed_it(tmp_path):
     leak = {"notebooks/marks.csv": MARKS.encode()}
-    root = put(tmp_path / "root", leak | {"notebooks/a.md": "a", PUBLIC: "notebooks/"})
+    root = put(tmp_path / "root", {"notebooks/a.md": "a", PUBLIC: "notebooks/"})
     out = put(tmp_path / "out", {RELEASED: to_json(given_in(leak)), "notebooks/marks.csv": MARKS + "more"})
     with pytest.raises(CourseError, match="not meant for students"):
         release_course(root, out, package=True)
@@ -205,7 +188,7 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
             "dslab/widgets/labextensions/leak.js": MARKS,
             "dslab/widgets/labextensions/a.js": "",
             "notebooks/a.old": "",
-            PUBLIC: "notebooks/a.old\nnotebooks/private/\ndslab/widgets/",
+            PUBLIC: "notebooks/a.old\nnotebooks/private/\ndslab/widgets/labextensions/a.js",
             "notebooks/unnamed-leak.md": "mine",
             ".gitignore": "private/\n*.old\n",
             "notebooks/private/leak.md": "mine",

@@ -9,7 +9,9 @@ from dslab.grading.running.outcome import Outcome, Ran
 from dslab.marks.assignment import Assignment
 
 # The second run may carry hidden cases into a visible check's data, so nothing that it says is shown.
-CHANGES_ARGUMENT = "the answer changes an argument that the check passed to it, so the check fails. Change a copy instead"
+CHANGES_ARGUMENT = (
+    "the answer changes an argument that the check passed to it, so the check fails. Change a copy instead"
+)
 
 
 def changing_exercises(assignment: Assignment, ran: Ran) -> set[str]:

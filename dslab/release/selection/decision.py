@@ -1,28 +1,31 @@
-"""Sorts a course's files into those that students get and those that are held back, each with its reason."""
+"""Chooses what students get: the course's own files, and those of the lecturer's that public.txt lists."""
 
 from __future__ import annotations
 
 import hashlib
-import os
+import posixpath
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
-from pathlib import Path
+from itertools import accumulate
+from pathlib import Path, PurePosixPath
 
 from dslab.common.contents import contents_in, read_outline
 from dslab.common.first_answers import records_in, remove_records
 from dslab.common.outputs import record_of
+from dslab.common.public_list import COURSE_FILES, COURSE_LIST, HIDDEN, is_listed, lines_to_add, read_lines
 from dslab.common.terminal import command_line
 from dslab.release.cells import has_name, is_answered, key, parse, to_bytes
-from dslab.release.files import COURSE_FILE, SOURCES, CourseError, Files, is_local, omitted_in, read
+from dslab.release.files import COURSE_FILE, SOURCES, CourseError, Files, is_hidden, is_local, omitted_in, read
 from dslab.release.front_page import README, has_own_readme
-from dslab.release.selection import hand_ins, private_kinds
-from dslab.release.selection.named import named_files, paths_in_hints, paths_in_page
+from dslab.release.selection import private_kinds
+from dslab.release.selection.links import links_in_file, links_in_text
+from dslab.release.selection.safety_net import remedy_for, why_refused
 from dslab.release.selection.secret_text import Secrets, secrets_in
-from dslab.release.selection.unpacking import UnreadableError, members_of
+from dslab.release.selection.unpacking import members_of
 
-PUBLIC = "source/public.txt"  # the lecturer's list of further files and folders for students
-NOT_NAMED = "no cell, page or module for students links to it, opens it or imports it"
+PUBLIC = f"notebooks/{COURSE_LIST}"
+NOT_LISTED = "not listed"
 PACKAGE_LIST = Path(__file__).with_name("package_files.txt")  # what dslab ships; all else there is a lecturer's
 _SEE = 'see "What students get" in dslab/docs/giving-out.md'
 
@@ -30,17 +33,6 @@ _SEE = 'see "What students get" in dslab/docs/giving-out.md'
 _EXAMPLES = re.compile(
     r"dslab/(docs/(writing-exercises|writing-exam-questions|grading|final-marks|own-assignments)\.md"
     r"|authoring/new_part(_from_lab)?\.txt|grading/reading/regions\.py|project/skeleton/(claims\.toml|design\.md))"
-)
-_COURSE_FILES = re.compile(
-    r"[^/]+|binder/(postBuild|jupyter_server_config\.py|(apt|runtime|requirements)\.txt)"
-    r"|\.devcontainer/(Dockerfile|devcontainer\.json)"
-    r"|notebooks/((workshops/|data/projects/)?README\.md|glossary\.md|studying\.md"
-    r"|data/(cells|course|notes|outline|problems)\.json|data/(chord|demers-rumours|pbs-table-4|raft-figure-16)\.csv"
-    r"|data/projects/(auction\.py|(weak|fair|strong)/((claims|tests)\.toml|(design|marks)\.md|service\.py))"
-    r"|data/projects/fair/failing-run\.json|workshops/questions/your_own_protocol\.py)"
-)
-_COURSE_FOLDERS = re.compile(
-    r"[^/]+|notebooks/(workshops|data|data/projects(/(weak|fair|strong))?)|dslab/(docs|project/skeleton)"
 )
 _PICTURE = re.compile(rb'"(?:iVBOR|<svg )[^"]*(?:(?<=\\)"[^"]*)*')  # most of a notebook's bytes
 _WITH_COPIES = ("instructor's notebooks", "students' notebooks", "notes and slides")  # of the course's data
@@ -53,8 +45,8 @@ class Selection:
     Attributes:
         public: the paths that the lecturer has listed in PUBLIC.
         own: those of `files` that the lecturer has added.
-        held: why each other file or folder stays behind. The sources and hidden files are not listed.
-        faults: for each file that the course needs and that can't go out, a sentence with the remedy.
+        held: why each other file stays behind. The sources, `hidden/` and dot-files are not mentioned.
+        faults: for each file that can't go out, or that the release would lack, a sentence with the remedy.
     """
 
     secrets: Secrets
@@ -84,11 +76,6 @@ class Selection:
         self.held = {name: why for name, why in self.held.items() if name.split("/")[0] in parts}
         self.faults = {name: why for name, why in self.faults.items() if name.split("/")[0] in parts}
 
-    def why(self, name: str) -> str:
-        """Say why a file or a folder above it is held back, or return ""."""
-        places = (name, *(f"{folder.as_posix()}/" for folder in Path(name).parents))
-        return next((self.held[place] for place in places if place in self.held), "")
-
     def report(self) -> Iterator[str]:
         """Yield the lines that name the lecturer's own files, and what was held back."""
         if self.own:
@@ -96,8 +83,17 @@ class Selection:
             yield from (f"  {_printable(name)}" for name in sorted(self.own))
         if self.held:
             yield "Withheld from students and left in place:"
-            yield from (_printable(f"  {name}: {reason}") for name, reason in sorted(self.held.items()))
-            yield f"If one of these is meant for students, add its path as a line of notebooks/{PUBLIC}: {_SEE}."
+            yield from (_printable(f"  {name}: {reason}") for name, reason in sorted(self._held_by_folder().items()))
+            yield f"If one of these is meant for students, add its path as a line of {PUBLIC}."
+
+    def _held_by_folder(self) -> dict[str, str]:
+        """Return `held`, with one entry for each folder of which nothing goes out."""
+        used = {folder for name in self.files for folder in PurePosixPath(name).parents}
+        held = {}
+        for name, reason in self.held.items():
+            unused = [folder for folder in PurePosixPath(name).parents[:-2] if folder not in used]
+            held[f"{unused[-1]}/" if unused and reason == NOT_LISTED else name] = reason
+        return held
 
 
 def _printable(text: str) -> str:
@@ -109,23 +105,8 @@ def select(root: Path, parts: Collection[str], notebooks: Path | None = None) ->
     selector = _Selector(notebooks or root / "notebooks")
     for part in parts:
         selector.collect(part, selector.notebooks if part == "notebooks" else root / part)
+    selector.refuse_missing(parts)
     return selector.decide()
-
-
-def why_held(data: bytes, secrets: Secrets, *, is_public: bool = False) -> str:
-    """Say why students must not get this content, or return "". `is_public` overrules all that is in doubt."""
-    try:
-        for name, text in members_of(data):
-            reason = private_kinds.kind_of_output(text)
-            if not reason and not is_public:
-                found = secrets.shingles_in(text)
-                by_name = next(filter(None, map(private_kinds.kind_by_name, name.split("/"))), "")
-                reason = by_name or private_kinds.likely_kind(text) or secrets.quoted(found) or secrets.copied(found)
-            if reason:
-                return f"{reason} ({name} in the archive)" if name else reason
-    except UnreadableError as error:
-        return "" if is_public else str(error)
-    return ""
 
 
 def _is_module(name: str, data: bytes) -> bool:
@@ -136,7 +117,7 @@ def _is_module(name: str, data: bytes) -> bool:
 
 
 class _Selector:
-    """Collects files by their places and names, and then decides by their content."""
+    """Collects the files that go out, and then looks for reasons to refuse the release."""
 
     def __init__(self, notebooks: Path) -> None:
         from dslab.authoring.folders import all_sources_in, notebook_place
@@ -144,11 +125,15 @@ class _Selector:
         self.notebooks = notebooks
         self.built = {f"notebooks/{notebook_place(source).as_posix()}" for source in all_sources_in(notebooks)}
         self.omitted = omitted_in({COURSE_FILE: read(notebooks / "data/course.json") or b""})
-        _, listed = next(members_of(read(notebooks / PUBLIC) or b""))
-        self.public = {line.strip().replace("\\", "/") for line in listed.decode(errors="replace").splitlines()}
+        try:
+            self.public = set(read_lines(notebooks / COURSE_LIST))
+        except UnicodeError:
+            raise CourseError(f"{PUBLIC} is not a text file: save it again as plain text") from None
         self.selection = Selection(secrets_in(notebooks), self.public)
         self.candidates: Files = {}
         self.written: dict[str, str] = {}  # what dslab has recorded as its output, by digest
+        self.hidden: dict[str, str] = {}  # the paths of the files in `hidden/`, likewise
+        self.seen: set[str] = set()
         self.package = set(PACKAGE_LIST.read_text("utf-8").splitlines())
         self._omit_drafts()
 
@@ -174,55 +159,62 @@ class _Selector:
                     f"meant for students, and in either case run `{command_line('build --changed')}`"
                 )
 
-    def collect(self, name: str, path: Path, reason: str = "") -> None:
-        """Take a file or all below a folder, unless there is a reason against it and the lecturer has not listed it."""
+    def collect(self, name: str, path: Path) -> None:
+        """Take a file, or all below a folder, if it is the course's own or listed."""
+        self.seen.add(name)
         if name in self.omitted or f"{name}/" in (SOURCES, "dslab/notebooks/"):  # the second is a wheel's copy
             return
-        if "/" in name and path.is_symlink():
-            reason = reason or self._why_not_followed(path)
-        if path.is_dir():
-            self._collect_folder(name, path, reason)
-        elif reason and name not in self.public:
+        is_wanted = name in self.package or bool(COURSE_FILES.fullmatch(name)) or is_listed(name, self.public)
+        if "/" in name and path.is_symlink() and (reason := self._why_not_followed(path)):
             self.selection.held[name] = reason
-        elif path.is_file():
+            if is_wanted:
+                self.selection.faults[name] = f"{name} is listed, but it is {reason}. Copy what students need instead"
+        elif path.is_dir():
+            self._note_outputs(path)
+            for entry in sorted(path.iterdir()):
+                inner = f"{name}/{entry.name}"
+                if not is_local(entry.name) and (not entry.name.startswith(".") or inner in self.public):
+                    self.collect(inner, entry)
+        elif path.is_file() and is_hidden(name):
+            self.hidden[_digest(path.read_bytes())] = name
+        elif path.is_file() and (is_wanted or self._is_built(name, path)):
             self.candidates[name] = path.read_bytes()
+        elif path.is_file():
+            self.selection.held[name] = NOT_LISTED
 
-    def _collect_folder(self, name: str, folder: Path, reason: str) -> None:
-        entries = {path.name for path in folder.iterdir()}
-        kind = self._note_outputs(folder) or private_kinds.kind_of_folder(entries)
-        is_package = name.startswith("dslab/") and "__init__.py" in entries
-        if not is_package and not _COURSE_FOLDERS.fullmatch(name):
-            reason = reason or kind
-        if reason and (folder.is_symlink() or not any(listed.startswith(f"{name}/") for listed in self.public)):
-            self.selection.held[f"{name}/"] = reason
-            return
-        for entry in sorted(entries):
-            if not entry.startswith(".") and not is_local(entry):
-                self.collect(f"{name}/{entry}", folder / entry, reason or private_kinds.kind_by_name(entry, entries))
+    def refuse_missing(self, parts: Collection[str]) -> None:
+        """Refuse each line that gives out nothing, since students would lack what the lecturer has meant."""
+        for line in sorted(self.public):
+            # Other lines name a source or a page of the site, and only allow a quotation in it.
+            if line.partition("/")[0] not in parts or f"{line}/".startswith(SOURCES):
+                continue
+            if is_hidden(f"{line}/"):
+                self.selection.faults[line] = f"{PUBLIC} lists {line}, but {HIDDEN}/ never goes out: remove that line"
+            elif line not in self.seen:
+                self.selection.faults[line] = f"{PUBLIC} lists {line}, but there is no such file: correct that line"
 
-    def _note_outputs(self, folder: Path) -> str:
-        """Remember what dslab wrote into a folder, to know its copies. Return what the folder is for, or ""."""
+    def _note_outputs(self, folder: Path) -> None:
+        """Remember what dslab wrote into a folder, to know these files under any name."""
         for receipt in filter(Path.is_file, folder.glob(".?*.dslab")):
             self.written |= dict.fromkeys(receipt.read_text("ascii", "replace").split(), private_kinds.MARKS)
-        record = record_of(folder)
-        if not record or not any((folder / name).exists() for name in record.files):
-            return ""
-        kind = f"{record.kind} written by dslab"
+        if not (record := record_of(folder)):
+            return
         for name, digests in record.files.items():
             if record.kind not in _WITH_COPIES:
-                self.written |= dict.fromkeys(digests, kind)
+                self.written |= dict.fromkeys(digests, f"{record.kind} written by dslab")
             elif name in ("notes.pdf", "index.html", "cluster.html", "playground.html"):
                 self.written |= dict.fromkeys(digests, private_kinds.SITE)
-        return kind
 
     def _why_not_followed(self, link: Path) -> str:
-        target = Path(os.path.realpath(link))
-        if not target.is_file():
+        if not link.is_file():
             return "a broken link or a link to a folder"
-        if target.is_relative_to((self.notebooks / "source").resolve()):
-            return "a link to a source file"
+        target, notebooks = link.resolve(), self.notebooks.resolve()
+        if target.is_relative_to(notebooks):
+            name = f"notebooks/{target.relative_to(notebooks).as_posix()}"
+            if name.startswith(SOURCES) or is_hidden(name):
+                return "a link to a secret file"
         self._note_outputs(target.parent)
-        return private_kinds.kind_by_name(target.name)
+        return ""
 
     def decide(self) -> Selection:
         """Judge all that was collected. The package's code comes first, since a handout may quote it."""
@@ -230,39 +222,41 @@ class _Selector:
         for name, data in sorted(self.candidates.items(), key=lambda file: not _is_module(*file)):
             if _EXAMPLES.fullmatch(name):
                 continue
-            if self._is_built(name, data) or _COURSE_FILES.fullmatch(name):
+            if self._is_built(name, self.notebooks / name.removeprefix("notebooks/")) or COURSE_FILES.fullmatch(name):
                 self._check_course_file(name, data)
-            elif _is_module(name, data) and not (private_kinds.kind_of_output(data) or private_kinds.likely_kind(data)):
+                continue
+            if _is_module(name, data) and not (private_kinds.kind_of_output(data) or private_kinds.likely_kind(data)):
                 secrets.in_package |= (found := secrets.shingles_in(data))
                 self._refuse(name, secrets.copied(found, solutions=False))
-                if name not in self.package:
-                    selection.own.append(name)
-            elif reason := why_held(data, secrets, is_public=name in self.public) or self._as_written(data):
-                selection.held[name] = reason
-            elif name not in self.package:
+            else:
+                self._check_listed_file(name, data)
+            if name not in self.package:
                 selection.own.append(name)
-        self._hold_files_of_hand_ins()
-        self._hold_secret_modules()
-        self._hold_unnamed()
         for name, reason in secrets.repeated.items():
             self._refuse(name, reason)
-        left_out = selection.held.keys() | selection.faults.keys()
-        selection.files = {name: data for name, data in self.candidates.items() if name not in left_out}
-        selection.own = [name for name in selection.own if name not in left_out]
+        selection.files = {name: data for name, data in self.candidates.items() if name not in selection.faults}
+        selection.own = [name for name in selection.own if name in selection.files]
+        self._refuse_dead_references()
         for name, data in selection.files.items():  # the course's own notebooks are refused instead, and built again
             if name.endswith(".ipynb") and (notebook := parse(data)) and records_in(notebook):
                 remove_records(notebook)
                 selection.files[name] = to_bytes(notebook)
         return selection
 
-    def _as_written(self, data: bytes) -> str:
-        return self.written.get(hashlib.sha256(data).hexdigest(), "") if data else ""
-
-    def _is_built(self, name: str, data: bytes) -> bool:
+    def _is_built(self, name: str, path: Path) -> bool:
         if self.built:
             return name in self.built
         place = re.fullmatch(r"notebooks/(?:workshops/)?([^/]+)\.ipynb", name)
-        return bool(place and (notebook := parse(data)) and key(notebook, "name") == place[1])
+        return bool(place and (notebook := parse(path.read_bytes())) and key(notebook, "name") == place[1])
+
+    def _check_listed_file(self, name: str, data: bytes) -> None:
+        has_own_line, digest = name in self.public, _digest(data)
+        reason = why_refused(data, self.selection.secrets, has_own_line=has_own_line)
+        remedy = remedy_for(data, PUBLIC) if reason else f"Move that file elsewhere, or take it out of {PUBLIC}"
+        if data.strip() and not has_own_line and digest in self.hidden:
+            reason = reason or f"a copy of {self.hidden[digest]}"
+        if reason := reason or (self.written.get(digest, "") if data else ""):
+            self.selection.faults[name] = _printable(f"{name}: {reason}. {remedy}")
 
     def _check_course_file(self, name: str, data: bytes) -> None:
         if name.endswith(".ipynb") and (fault := notebook_fault(name, data)):
@@ -279,40 +273,53 @@ class _Selector:
                 remedy = f"Run `{command_line('build')} {Path(name).stem}`, and make sure that no cell shows that text"
             self.selection.faults[name] = f"{name}: {reason}. {remedy}. If it is not confidential, {_SEE}"
 
-    def _hold_unnamed(self) -> None:
-        """Hold back each of the lecturer's files that is neither listed nor named by something that students get."""
-        own = set(self.selection.own) - self.selection.held.keys()
-        if not own:
-            return
-        files = {name: data for name, data in self.candidates.items() if name not in self.selection.held}
-        folders = tuple(line for line in self.public if line.endswith("/"))
-        roots = {name for name in own if name in self.public or name.startswith(folders)}
-        roots |= files.keys() - own - self.package
-        roots.update(paths_in_hints(read_outline(self.notebooks)))
-        if not has_own_readme(files):
-            roots.discard(README)
-            if contents := contents_in(self.notebooks):
-                roots.update(paths_in_page(contents.welcome, ""))
-        self.selection.held |= dict.fromkeys(own - named_files(files, roots, self.package), NOT_NAMED)
+    def _refuse_dead_references(self) -> None:
+        """Refuse a release whose text links to a file that stays behind, or whose code imports such a module."""
+        unlisted = {name for name, reason in self.selection.held.items() if reason == NOT_LISTED}
+        needed = unlisted.intersection([*self._linked(), *self._imported(unlisted)]) if unlisted else set()
+        for part in sorted({name.partition("/")[0] for name in needed}):
+            names = sorted(name for name in needed if name.startswith(f"{part}/"))
+            self.selection.faults[names[0]] = (
+                "The students' material links to or imports files that they would not get. Remove those references, "
+                f"or {lines_to_add(PUBLIC, names)}"
+            )
 
-    def _hold_secret_modules(self) -> None:
-        """Hold back the lecturer's modules that only hidden checks, mutants and model answers import."""
-        if modules := {name for name in self.selection.own if name.endswith(".py")} - self.public:
-            from dslab.authoring.secret_modules import secret_modules_of_course
+    def _linked(self) -> Iterator[str]:
+        files = self.selection.files
+        for name, data in files.items():
+            if name not in self.package and (name != README or has_own_readme(files)):
+                yield from links_in_file(name, data)
+        for notebook in read_outline(self.notebooks):
+            hints = [hint for part in notebook.parts for exercise in part.exercises for hint in exercise.hints]
+            yield from links_in_text("\n".join(hints), posixpath.dirname(f"notebooks/{notebook.place}"))
+        if contents := contents_in(self.notebooks):
+            yield from links_in_text(contents.welcome, "")
 
-            secret = {f"notebooks/{path}" for path in secret_modules_of_course(self.notebooks)}
-            reason = "it is imported only by hidden checks or other cells that students do not get"
-            self.selection.held |= dict.fromkeys(modules & secret, reason)
+    def _imported(self, unlisted: Collection[str]) -> Iterator[str]:
+        """Yield the paths of the modules that the package's code and the notebooks' cells may import."""
+        from dslab.check.exercises.modules import imported_names, module_name, written_files
 
-    def _hold_files_of_hand_ins(self) -> None:
-        """Hold back what came with a hand-in, unless one of the course's notebooks uses it."""
-        held, files = self.selection.held, self.candidates
-        notebooks = {name: files[name] for name in files if held.get(name) == private_kinds.HAND_IN}
-        others = {name: files[name] for name in self.selection.own if name not in self.public}
-        if found := hand_ins.files_of(notebooks, others):
-            for name in self.built & files.keys():
-                found -= hand_ins.used_by(name, files[name], found, all_cells=True)
-            held |= dict.fromkeys(found, "it belongs to a hand-in, or to a notebook with answers")
+        stems = {module_name(name).rpartition(".")[2].encode() for name in unlisted if name.endswith(".py")}
+        for name, data in self.selection.files.items():
+            if not any(stem in data for stem in stems):
+                continue
+            if name.startswith("dslab/") and name.endswith(".py"):
+                imports = imported_names(data.decode(errors="replace"), name)
+            elif name in self.built and (notebook := parse(data)):
+                cells = [cell["source"] for cell in notebook["cells"] if cell["cell_type"] == "code"]
+                written = set(map(module_name, written_files(cells)))
+                named = (dotted for cell in cells for dotted in imported_names(cell))
+                imports = tuple(dotted for dotted in named if dotted.partition(".")[0] not in written)
+            else:
+                continue
+            for dotted in imports:
+                start = "" if dotted.startswith("dslab.") else posixpath.dirname(name)
+                for stem in accumulate(dotted.split("."), posixpath.join, initial=start):
+                    yield from (f"{stem}.py", f"{stem}/__init__.py")
+
+
+def _digest(data: bytes) -> str:
+    return hashlib.sha256(data).hexdigest()
 
 
 def notebook_fault(name: str, data: bytes) -> str:

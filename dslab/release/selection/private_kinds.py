@@ -1,40 +1,17 @@
-"""Recognises backups and hand-ins by their names, and what dslab writes by its content."""
+"""Recognises hand-ins, class lists and what dslab writes, by their content."""
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Collection
 
 from dslab.release.cells import is_answered, key, parse
 from dslab.release.selection.unpacking import readings_of, words_in
 
-BACKUP, HAND_IN, SOURCE = "a backup", "a hand-in, or a notebook with answers", "a copy of a source"
+HAND_IN, SOURCE = "a hand-in, or a notebook with answers", "a copy of a source"
 EXAM, REPORT, MARKS = "an exam or its key", "a report on students' work", "students' marks"
-PROJECT, RELEASE, SITE = "a team's project", "part of an earlier release", "part of a published site"
+PROJECT, SITE = "a team's project", "part of a published site"
 
-_NAMES = {
-    r"\.(kept|bak|backup|orig|old|rej|save|sw[op]|tmp)[-\d]*(\.|$)|~$|^~\$|^#.*#$|^backups?$|^\.git$": BACKUP,
-    r"-copy\d+| - (copy|kopie|copie|copia)( \(\d+\))?(\.|$)|conflicted copy|\.sync-conflict": BACKUP,
-    r"_assignsubmission_|_attempt_\d{4}-|^(hand[-_ ]?ins|submissions)(\.zip)?$": HAND_IN,
-    r"_assignfeedback_": REPORT,
-    r"^(part\.toml|course\.toml|answers\.md)$": SOURCE,
-    r"\.py[co]$": "compiled code",
-}
-_COPY = re.compile(
-    r"(?i)^copy of |(?:[-_ ]+\(?(?:copy|kopie|copie|copia|old|bak|backup|orig)[-_ \d]*\)?| ?\(\d+\)"
-    r"|-checkpoint)(?=\.|$)"
-)
-_FOLDERS = {
-    (".given.json",): RELEASE,
-    ("dslab", "notebooks"): RELEASE,
-    ("notes.pdf", "index.html", "slides"): SITE,
-    ("lesson.py", "part.toml"): SOURCE,
-    ("claims.toml", "design.md"): PROJECT,
-    ("keys", "print.html"): EXAM,
-    ("results.json", "grades.csv", "students"): REPORT,
-    ("marks.csv", "last-run.json", "students"): MARKS,
-}
 _JSON_KEYS = {  # the first of each is a key of the outermost object
     "entries schema kind seed": EXAM,
     "questions schema code minutes": EXAM,
@@ -90,19 +67,6 @@ _OF_A_TRACE = re.compile(rb"op|operation|event|request|key")
 _PERSON = re.compile(rb"(e ?)?mail( add?resse?)?|adresse de courriel|user ?name|login|(sur|last |full |nach)name")
 _NAME = re.compile(rb"(first ?|given |family |vor)?name")  # things have names too, so this counts only beside marks
 _MARK = re.compile(rb"\b(grade|marks?|points|pts|score|bonus|bewertung|punkte|note)\b")
-
-
-def kind_by_name(name: str, beside: Collection[str] = ()) -> str:
-    """Say what a file or folder with this name is, or "". "zero-copy.pdf" is a copy only beside "zero.pdf"."""
-    original = _COPY.sub("", name)
-    if original != name and original in beside:
-        return BACKUP
-    return next((kind for pattern, kind in _NAMES.items() if re.search(pattern, name.lower())), "")
-
-
-def kind_of_folder(names: Collection[str]) -> str:
-    """Say what a folder with these entries holds, or ""."""
-    return next((kind for needed, kind in _FOLDERS.items() if all(name in names for name in needed)), "")
 
 
 def kind_of_output(text: bytes) -> str:

@@ -15,7 +15,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 from dslab.release.files import names_below
-from dslab.release.selection.private_kinds import kind_by_name
 from dslab.release.selection.unpacking import readings_of, words_in
 
 Shingles = set[tuple[bytes, ...]]
@@ -143,7 +142,6 @@ _last_secrets = lru_cache(maxsize=1)(Secrets)
 def secrets_in(notebooks: Path) -> Secrets:
     """Read the secrets of a folder of notebooks. While its sources stay the same, no text is searched twice."""
     names = [name for name in names_below(notebooks, "source") if not name.startswith("source/kept/")]
-    names = [name for name in names if not any(map(kind_by_name, name.split("/")[:-1]))]
     secrets = copy.copy(_last_secrets(tuple((name, (notebooks / name).read_bytes()) for name in names)))
     secrets.in_package = set()
     return secrets

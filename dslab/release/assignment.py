@@ -1,7 +1,7 @@
 """`python -m dslab release`: the students' version of an assignment, ours or nbgrader's.
 
 Solutions become stubs, hidden tests are cut, cells with hidden checks are left out, and it is made sure that no mark
-and no line of any of them is left anywhere. Files beside the notebook that it uses go with it.
+and no line of any of them is left anywhere. The files in its list go with it.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import json
 import re
 import sys
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
@@ -20,12 +21,16 @@ from dslab.common.arguments import Parser
 from dslab.common.disk_space import why_no_room
 from dslab.common.first_answers import remove_records
 from dslab.common.outputs import Output, OutputError
+from dslab.common.public_list import list_beside
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import NBGRADER_STUB, assignment_of, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, read_notebook
-from dslab.grading.reading.support_files import Beside, read_beside_assignment
+from dslab.grading.reading.support_files import Beside, listed_beside, read_files
+from dslab.grading.reading.unlisted_files import checked_beside, find_unlisted
 from dslab.grading.trial import try_assignment
+from dslab.release.assignment_files import dead_links, left_from_earlier, unsafe_files
+from dslab.release.selection.unpacking import UnreadableError, members_of
 
 _TEXT_STUB = ("YOUR ANSWER HERE",)
 
@@ -172,8 +177,10 @@ def _leak(
             if _squeezed(line) in shown:
                 secret = "solution" if _is_answer(cells[index]) else "hidden check"
                 owner = f'the {secret} of "{_name(cells[index], index + 1)}"'
-                return (f"{place} reveals a line of {owner}, {line.strip()!r}: remove that line from there or from the "
-                        f"{secret}")
+                return (
+                    f"{place} reveals a line of {owner}, {line.strip()!r}: remove that line from there or from the "
+                    f"{secret}"
+                )
     return ""
 
 
@@ -241,8 +248,15 @@ def _earlier(target: Path, made: dict[str, Any]) -> dict[str, Any] | None:
 
 def _read(path: Path) -> tuple[dict[str, Any], Beside]:
     """The instructor's notebook as JSON data, and the files beside it."""
-    beside = read_beside_assignment(path, read_instructors(path))  # refuses what is too large, or not a notebook
+    beside = checked_beside(path, read_instructors(path))  # refuses what is too large, or not a notebook
     return with_usual_marks(json.loads(path.read_bytes().decode("utf-8-sig")), changed_marks(path)), beside
+
+
+def _texts_in(files: dict[str, bytes]) -> Iterator[tuple[str, bytes]]:
+    """Yields each file as UTF-8 text, and in place of an archive, its members."""
+    for name, data in files.items():
+        with suppress(UnreadableError):  # only a line of its own gets such an archive this far
+            yield from ((name, text) for _, text in members_of(data))
 
 
 def release(path: Path, folder: Path) -> list[str]:
@@ -253,22 +267,31 @@ def release(path: Path, folder: Path) -> list[str]:
         OutputError: it cannot be written, or would replace a file that is not an earlier release.
     """
     notebook, beside = _read(path)
-    made = student_version(notebook, beside.files[: beside.given])
+    listed = listed_beside(path)
+    files = read_files(path.parent, [name for name in listed.files if name != list_beside(path).name])
+    if faults := list(unsafe_files(path, files, listed.by_own_line)):
+        raise ReleaseError("\n  ".join(["not released:", *faults]))
+    made = student_version(notebook, list(_texts_in(files)))
     target = folder / path.name
     if target.resolve() == path.resolve():
         raise ReleaseError("--out is the folder that contains the instructor notebook: choose a different one")
+    lines = [cell | {"source": cell["source"].splitlines(keepends=True)} for cell in made["cells"]]
+    text = json.dumps(made | {"cells": lines}, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
+    everything = files | {path.name: text.encode("utf-8")}
+    if faults := [*dead_links(path, everything), *left_from_earlier(path, folder, everything)]:
+        raise ReleaseError("\n  ".join(["not released:", *faults]))
     faults, remarks = try_assignment(notebook, beside)
     if faults:
+        unlisted = find_unlisted(path.parent, hand_in_of(notebook).cells, dict(beside.files))
+        faults += filter(None, [unlisted.advice(str(list_beside(path)))])
         raise ReleaseError("\n  ".join(["not released, because it would be graded wrongly:", *faults]))
     for remark in remarks:
         print(f"warning: {path}: {remark}", file=sys.stderr)
-    lines = [cell | {"source": cell["source"].splitlines(keepends=True)} for cell in made["cells"]]
-    text = json.dumps(made | {"cells": lines}, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
-    files = dict(beside.files[: beside.given])
-    with Output(folder, "students' notebooks", inputs=[path, *(path.parent / name for name, _ in beside.files)],
-                wait=True) as out:
+    with Output(
+        folder, "students' notebooks", inputs=[path, *(path.parent / name for name in files)], wait=True
+    ) as out:
         earlier, there = _earlier(target, made), {name for name in files if (folder / name).exists()}
-        written = out.renew(files | {path.name: text.encode("utf-8")}, known=earlier is not None)
+        written = out.renew(everything, known=earlier is not None)
     copied = [f"  with {name}" + ", which has changed" * (name in there) for name in written if name in files]
     if earlier is None:
         return [f"{target}: released", *copied]
@@ -280,12 +303,16 @@ def release(path: Path, folder: Path) -> list[str]:
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Releases assignments; returns 0, or 1 if one of them could not be, or 2 after a mistake in the arguments."""
-    parser = Parser(prog="python -m dslab release",
-                    description="Create the student version of a dslab or nbgrader assignment.")
-    parser.epilog = ("To create the student version of the whole course instead of one assignment, use `release "
-                     "--course FOLDER [--notebooks-only] [--solutions NAME] [--withdraw NAME]`.")
-    parser.add_argument("notebooks", nargs="+", type=Path, metavar="INSTRUCTOR.ipynb",
-                        help="the notebooks with the solutions")
+    parser = Parser(
+        prog="python -m dslab release", description="Create the student version of a dslab or nbgrader assignment."
+    )
+    parser.epilog = (
+        "To create the student version of the whole course instead of one assignment, use `release "
+        "--course FOLDER [--notebooks-only] [--solutions NAME] [--withdraw NAME]`."
+    )
+    parser.add_argument(
+        "notebooks", nargs="+", type=Path, metavar="INSTRUCTOR.ipynb", help="the notebooks with the solutions"
+    )
     parser.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="the folder for the student version")
     options: argparse.Namespace = parser.parse_args(sys.argv[1:] if argv is None else list(argv))
     names = [path.name for path in options.notebooks]

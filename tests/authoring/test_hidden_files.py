@@ -1,4 +1,4 @@
-"""A module that only hidden checks, mutants and model answers import reaches no student, by any route."""
+"""Hidden checks, mutants and model answers can use the files in `hidden/`, which reach no student by any route."""
 
 import subprocess
 import sys
@@ -8,11 +8,12 @@ import pytest
 from dslab.authoring import cli
 from dslab.authoring.beside import files_beside
 from dslab.authoring.source import read_source
-from dslab.grading import release
+from dslab.release import assignment as release
 from dslab.release.selection.decision import select
 from tests.grading.assignments.sheet import answer, cell, check
 from tests.grading.test_one_verdict import graded, write_notebook
 from tests.places import ROOT
+from tests.release.test_selection import put
 from tests.release.test_solutions import build_unrun
 
 SOURCE = """\
@@ -55,15 +56,16 @@ pass
 """
 PLACES = ("statement", "setup", "given", "model", "mutant", "hidden", "solution")
 IMPORT = "import questions.key as dslab_key"
-GIVEN, KEY = {"questions/given.py"}, {"questions/key.py", "questions/table.py"}
+GIVEN = {"questions/given.py"}
 
 
 def write_course(root, init=False, **texts):
     files = {
         "source/11_votes.py": SOURCE.format(**dict.fromkeys(PLACES, "") | texts),
         "questions/given.py": "SERVERS = 3\n",
-        "questions/key.py": "from . import table\n",
-        "questions/table.py": "CASES = [(4, 3)]\n",
+        "source/public.txt": "notebooks/questions/",
+        "hidden/questions/key.py": "from . import table\n",
+        "hidden/questions/table.py": "CASES = [(4, 3)]\n",
     }
     if init:
         files["questions/__init__.py"] = ""
@@ -81,38 +83,32 @@ def given_by_each_route(notebooks):
     return [selected, set(dict(beside.files[: beside.given]))]
 
 
-@pytest.mark.parametrize(
-    "places", ["hidden", "mutant", "model", "solution", "hidden mutant", "hidden model", "hidden mutant model solution"]
-)
-def test_a_module_of_secret_cells_is_held_back_with_all_that_it_imports(tmp_path, places):
-    notebooks = write_course(tmp_path, **dict.fromkeys(places.split(), IMPORT))
+def test_no_route_gives_out_a_hidden_module(tmp_path):
+    notebooks = write_course(tmp_path, hidden=IMPORT, statement="Read questions/key.py first.")
     assert given_by_each_route(notebooks) == [GIVEN, GIVEN]
 
 
-@pytest.mark.parametrize(
-    "texts",
-    [
-        {"setup": IMPORT, "mutant": IMPORT},
-        {"given": IMPORT, "model": IMPORT},
-        {"model": f"{IMPORT}\n    ### STUB {IMPORT}"},
-        {"statement": "Read questions/key.py first."},
-        {"statement": "Use `questions.key.table`.", "model": IMPORT},
-    ],
-)
-def test_a_module_that_students_use_is_given_out(tmp_path, texts):
-    assert given_by_each_route(write_course(tmp_path, hidden=IMPORT, **texts)) == [GIVEN | KEY] * 2
-
-
-def test_another_notebooks_key_does_not_go_out_with_a_shared_package(tmp_path):
+def test_a_notebook_comes_without_the_files_that_only_another_one_names(tmp_path):
     notebooks = write_course(tmp_path)
-    other = SOURCE.format(**dict.fromkeys(PLACES, "") | {"hidden": IMPORT}).replace("votes", "polls")
-    (notebooks / "source/12_polls.py").write_text(other, "utf-8")
-    assert given_by_each_route(notebooks) == [GIVEN, GIVEN]
+    other = SOURCE.format(**dict.fromkeys(PLACES, "") | {"setup": "import questions.polls"}).replace("votes", "polls")
+    put(notebooks, {"source/12_polls.py": other, "questions/polls.py": "", "questions/reading.txt": "for all"})
+    in_course, with_notebook = given_by_each_route(notebooks)
+    assert with_notebook == in_course - {"questions/polls.py"} == {*GIVEN, "questions/reading.txt"}
 
 
-def test_the_rule_needs_no_installed_package():
+@pytest.mark.parametrize(
+    ("place", "step"),
+    [("setup", "\n    notebooks/stray.py"), ("hidden", "notebooks/stray.py -> notebooks/hidden/stray.py")],
+)
+def test_an_exercise_cannot_use_a_file_that_is_neither_listed_nor_hidden(tmp_path, capsys, place, step):
+    notebooks = put(write_course(tmp_path, **{place: "import stray"}), {"stray.py": ""})
+    assert cli.main(["--notebooks", str(notebooks), "--instructor", str(tmp_path / "teacher")]) == 1
+    assert step in capsys.readouterr().err
+
+
+def test_the_selection_needs_no_installed_package():
     """A wheel is built in an environment that has only the build backend."""
-    subprocess.run([sys.executable, "-S", "-c", "import dslab.authoring.secret_modules"], cwd=ROOT, check=True)
+    subprocess.run([sys.executable, "-S", "-c", "import dslab.release.selection.decision"], cwd=ROOT, check=True)
 
 
 @pytest.mark.slow
@@ -131,7 +127,7 @@ def test_model_answers_and_mutants_can_import_what_is_not_released(tmp_path, cap
 @pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
 @pytest.mark.parametrize("marks", [("### BEGIN SOLUTION", "### END SOLUTION"), ("", "")], ids=["region", "whole cell"])
 def test_a_student_cannot_import_the_module_of_the_model_answer(tmp_path, marks):
-    (tmp_path / "model.py").write_text("def needed(n):\n    return n // 2 + 1\n")
+    put(tmp_path, {"hidden/model.py": "def needed(n):\n    return n // 2 + 1\n"})
 
     def sheet(name, text):
         cells = [cell("given", "pass"), answer("votes", text), check("votes-check", "assert needed(4) == 3", 1)]
@@ -148,7 +144,7 @@ def test_a_student_cannot_import_the_module_of_the_model_answer(tmp_path, marks)
 @pytest.mark.parametrize("names", ["needed", "*"])
 def test_a_name_that_the_model_answer_imports_from_a_secret_module_must_come_from_the_student(tmp_path, names):
     right = "def needed(n):\n    return n // 2 + 1\n"
-    (tmp_path / "model.py").write_text(right)
+    put(tmp_path, {"hidden/model.py": right})
 
     def sheet(name, text):
         return write_notebook(
@@ -159,16 +155,3 @@ def test_a_name_that_the_model_answer_imports_from_a_secret_module_must_come_fro
     assert graded(assignment, assignment, own=True)["json"]["points"] == 1
     for text, points in {right: 1, right.replace("+ 1", ""): 0, "pass": 0}.items():
         assert graded(assignment, sheet("ann.ipynb", text))["json"]["points"] == points
-
-
-@pytest.mark.slow
-def test_release_holds_back_the_key_of_another_notebook_in_the_folder(tmp_path):
-    notebooks = write_course(tmp_path)
-    other = SOURCE.format(**dict.fromkeys(PLACES, "") | {"hidden": IMPORT}).replace("votes", "polls")
-    (notebooks / "source/12_polls.py").write_text(other, "utf-8")
-    assert cli.main(["--notebooks", str(notebooks), "--instructor", str(tmp_path / "teacher")]) == 0
-    assert (tmp_path / "teacher/questions/key.py").exists()
-    (tmp_path / "teacher/questions/extra.py").write_text("")
-    write_notebook(tmp_path / "teacher/ann.ipynb", [answer("votes", "import questions.extra")])
-    assert release.main([str(tmp_path / "teacher/11-votes.ipynb"), "--out", str(tmp_path / "out")]) == 0
-    assert {path.name for path in (tmp_path / "out").rglob("*.py")} == {"given.py", "extra.py"}

@@ -1,0 +1,94 @@
+"""Names the files that an assignment seems to use, but that are neither listed nor in `hidden/`.
+
+Without such a file a right answer would lose points, so nothing is released or graded until the lecturer has decided.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import NamedTuple
+
+from dslab.check.exercises.modules import module_name, written_files
+from dslab.common.public_list import HIDDEN, lines_to_add, list_beside
+from dslab.grading.reading import regions
+from dslab.grading.reading.hand_in_file import HandIn, HandInCell, HandInError
+from dslab.grading.reading.named_files import named_files
+from dslab.grading.reading.support_files import Beside, read_beside
+
+_ONLY_TO_LOOK_AT = (".md", ".pdf", ".html", ".png", ".jpg", ".jpeg", ".gif", ".svg")
+
+
+class Unlisted(NamedTuple):
+    """Files that students seem to need, and files that only secret cells seem to use."""
+
+    for_students: list[str]
+    secret: list[str]
+
+    def advice(self, list_name: str, prefix: str = "") -> str:
+        """Say what to do with them, or return "". `prefix` leads from the list's root to the notebook's folder."""
+        steps = []
+        if self.for_students:
+            lines = lines_to_add(list_name, [prefix + name for name in self.for_students])
+            steps.append(f"it uses files that students would not get. If they are meant for students, {lines}")
+        if self.secret:
+            moves = "".join(f"\n    {prefix}{name} -> {prefix}{HIDDEN}/{name}" for name in self.secret)
+            steps.append(
+                "only its solutions or hidden checks use these files. Move them as shown, and leave the code as it is, "
+                f"or else add them to {list_name}:{moves}"
+            )
+        return "\n  Also, ".join(steps)
+
+
+def find_unlisted(folder: Path, cells: Sequence[HandInCell], known: Collection[str]) -> Unlisted:
+    """Return the files in `folder` that these cells name, apart from the `known` ones and those that a cell writes."""
+    code = [cell for cell in cells if cell.kind == "code"]
+    prose = [cell.source for cell in cells if cell.kind != "code" and not _is_withheld(cell)]
+    shown = [_without_solutions(cell) for cell in code]
+    skipped = {*known, *written_files(cell.source for cell in code)}
+    public = named_files(folder, shown)
+    public += [name for name in named_files(folder, prose) if not name.lower().endswith(_ONLY_TO_LOOK_AT)]
+    # An answer needs the same data as the model answer, and a module that the task offers by name.
+    for name in named_files(folder, map(_without_hidden_tests, code)):
+        if not name.endswith(".py") or any(f"`{module_name(name)}" in text for text in prose):
+            public.append(name)
+    used = named_files(folder, [cell.source for cell in code])
+    return Unlisted(sorted(set(public) - skipped), sorted(set(used) - skipped - set(public)))
+
+
+def checked_beside(path: Path, notebook: HandIn) -> Beside:
+    """Return the files that go with the instructor's notebook at `path`.
+
+    Raises:
+        HandInError: one is missing, or the notebook uses one about which the lecturer has not decided.
+    """
+    beside = read_beside(path)
+    unlisted = find_unlisted(path.parent, notebook.cells, dict(beside.files))
+    if list_beside(path).is_file():  # then the lecturer has said what students get
+        unlisted = unlisted._replace(for_students=[])
+    if advice := unlisted.advice(str(list_beside(path))):
+        raise HandInError(advice)
+    return beside
+
+
+def _is_withheld(cell: HandInCell) -> bool:
+    return bool(cell.dslab.get("hidden")) or "solution" in (cell.raw.get("metadata", {}).get("tags") or ())
+
+
+def _without_hidden_tests(cell: HandInCell) -> str:
+    with suppress(regions.RegionError):  # `release` refuses such a cell
+        if not _is_withheld(cell):
+            return regions.without_mark_scheme(regions.without_hidden_tests(cell.source))
+    return ""
+
+
+def _without_solutions(cell: HandInCell) -> str:
+    text = _without_hidden_tests(cell)
+    nbgrader = cell.raw.get("metadata", {}).get("nbgrader")
+    is_answer = not cell.dslab and isinstance(nbgrader, dict) and nbgrader.get("solution")
+    with suppress(regions.RegionError):
+        # As in nbgrader, an answer cell without markers is a solution as a whole.
+        if regions.has_solution(text) or not is_answer:
+            return regions.stub_of(text)
+    return ""
