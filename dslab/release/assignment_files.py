@@ -41,7 +41,7 @@ def left_from_earlier(path: Path, folder: Path, files: Files) -> Iterator[str]:
     # Several assignments may share both folders.
     lines = [line for other in path.parent.glob("*.public.txt") for line in read_lines(other)]
     listed = {*files, *find_listed(path.parent, lines).files}
-    unlisted = [name for name in released if name not in listed and not name.endswith(".ipynb")]
+    unlisted = [name for name in released if name not in listed and not name.endswith((".ipynb", ".public.txt"))]
     if now_hidden := [name for name in unlisted if (path.parent / HIDDEN / name).is_file()]:
         yield f"the earlier release has files that are now in {HIDDEN}/. Delete from {folder}: {', '.join(now_hidden)}"
     if beside := [name for name in unlisted if (path.parent / name).is_file()]:

@@ -20,17 +20,20 @@ def test_the_instructor_gets_the_newest_questions_and_no_source(course, text):
     uses = text.replace("import os\n", 'import os, sum_questions\nkind = "source"\n')
     (course / "source" / "01_small_sum.py").write_text(uses, "utf-8")
     (course / "other_questions.py").write_text("")
+    (course / "source" / "public.txt").write_text("notebooks/sum_questions.py")
     for version in ("ASKED = 1", "ASKED = 2"):
         (course / "sum_questions.py").write_text(version)
         assert cli.main(["--notebooks", str(course), "--instructor", str(course / "out")]) == 0
         assert (course / "out" / "sum_questions.py").read_text() == version
-    assert sorted(path.name for path in (course / "out").glob("[!.]*")) == ["01-small-sum.ipynb", "sum_questions.py"]
+    written = sorted(path.name for path in (course / "out").glob("[!.]*"))
+    assert written == ["01-small-sum.ipynb", "01-small-sum.public.txt", "sum_questions.py"]
 
 
 def test_a_solution_in_a_file_beside_the_notebook_is_a_leak(course, text):
     """Students can open that file."""
     (course / "source" / "01_small_sum.py").write_text(text.replace("import os\n", "import sum_questions\n"), "utf-8")
     (course / "sum_questions.py").write_text("the_sum_of_both_numbers = a + b")
+    (course / "source" / "public.txt").write_text("notebooks/sum_questions.py")
     source = read_source(course / "source" / "01_small_sum.py")
     (leak,) = leaks(source, student_notebook(source), files_beside(source))
     assert 'is in the file "sum_questions.py"' in leak
@@ -44,7 +47,7 @@ def test_a_module_among_the_sources_is_told_where_it_belongs(course, monkeypatch
     (course / "source" / "sum_questions.py").write_text("")
     monkeypatch.setattr(cli, "execute", execute)
     assert cli.main(["--notebooks", str(course)]) == 1
-    assert f"move sum_questions.py to {course.resolve()}," in capsys.readouterr().err
+    assert f"move sum_questions.py to {course.resolve()} and list it" in capsys.readouterr().err
 
 
 def test_the_instructors_folder_loses_nothing(course, capsys):
@@ -77,7 +80,7 @@ def test_a_release_replaces_no_instructors_notebook(course, capsys):
         assert release.main([str(one), "--out", str(two.parent)]) == 2 and two.read_bytes() == one.read_bytes()
         (two.parent / RECORD).unlink(missing_ok=True)
     assert release.main([str(one), "--out", str(course / "given")]) == 0
-    assert written_in(course / "given") is None and written_in(one.parent) == {one.name}
+    assert written_in(course / "given") is None and written_in(one.parent) == {one.name, "01-small-sum.public.txt"}
 
 
 def test_a_build_keeps_the_answers_in_a_notebook(course, monkeypatch):

@@ -101,7 +101,7 @@ def test_a_notebook_comes_without_the_files_that_only_another_one_names(tmp_path
     [("setup", "\n    notebooks/stray.py"), ("hidden", "notebooks/stray.py -> notebooks/hidden/stray.py")],
 )
 def test_an_exercise_cannot_use_a_file_that_is_neither_listed_nor_hidden(tmp_path, capsys, place, step):
-    notebooks = put(write_course(tmp_path, **{place: "import stray"}), {"stray.py": ""})
+    notebooks = put(write_course(tmp_path, **{place: "import stray as dslab_stray"}), {"stray.py": ""})
     assert cli.main(["--notebooks", str(notebooks), "--instructor", str(tmp_path / "teacher")]) == 1
     assert step in capsys.readouterr().err
 

@@ -219,6 +219,7 @@ REORDERED = """
 def test_a_repair_may_share_lines_only_with_the_faulty_class(course, text, parent, model, is_leak):
     classes = OWN_PROTOCOL.replace("class Shop(Node)", f"class Parent(Node):\n{body(parent)}\nclass Shop(Parent)")
     (course / "given.py").write_text(f"{classes}\nFaulty = Shop\n")
+    (course / "source" / "public.txt").write_text("notebooks/given.py")
     answer = (
         f"class Repaired(Faulty):\n    ### BEGIN SOLUTION\n{body(model)}\n    ### STUB pass\n    ### END SOLUTION\n"
     )

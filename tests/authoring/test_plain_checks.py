@@ -143,7 +143,7 @@ def test_only_a_check_that_handles_the_stub_itself_stays_unwrapped(tmp_path, res
 @pytest.mark.parametrize("last", ["dslab.simulate(system).time == 5", "dslab.explore(system).passed"])
 def test_a_last_value_is_asserted_even_if_it_begins_with_the_packages_name(tmp_path, last):
     check = student_notebook(written(tmp_path, f"Greeter\n{last}")).cells[-1].source
-    assert check.splitlines()[-1].strip().startswith((f"assert {last}", f'assert "{{!r}}".format({last}) not in'))
+    assert check.splitlines()[-1].strip().startswith((f"assert {last}", f"assert _is_no_failure({last})"))
 
 
 @pytest.mark.parametrize(

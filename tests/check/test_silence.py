@@ -10,7 +10,6 @@ from dslab import (
     ClientReply,
     Network,
     Node,
-    ScheduleError,
     System,
     at,
     every_request_is_answered,
@@ -29,6 +28,7 @@ from dslab.check.liveness import expected_replies
 from dslab.commands import check as check_command
 from dslab.commands import explore as explore_command
 from dslab.sim.commands import Commands, as_task
+from dslab.sim.errors import ScheduleError
 
 
 class Register(Node):

@@ -56,6 +56,8 @@ def test_the_command_writes_an_exam_for_each_row_and_none_for_an_empty_list(tmp_
     ("Anna Ek, aek\nZoë Müller, zm\n", THREE[:2], "Anna Ek (aek)"),
     ("Berg, Martin, Jr.\nMadonna\nEk, Anna\n", ["Martin Berg, Jr.", "Madonna", "Anna Ek"], "3 students"),
     ("Anna Ek <a@x>\nMüller, Zoë <z@x>\n", THREE[:2], "Anna Ek (a@x)"),
+    ("Name\nAnna Ek\n".encode("utf-16-le"), THREE[:1], "1 student"),
+    ("Name\nИван Петров\n".encode("cp1251"), ["Иван Петров"], "1 student"),
     ("Winter 2026\nAnna Ek\n", THREE[:1], "1 student"), ("a@x\nb@x\n", ["a@x", "b@x"], "2 st"),
     ('Student,ID,SIS Login ID\nPoints Possible,,\n"Ek, Anna",1,aek\n"Student, Test",2,8f\n',
      THREE[:1], "row 4 was not")])
@@ -69,10 +71,8 @@ def test_lists_as_people_write_them(tmp_path, text, names, says):
     ("Anna Ek, Ben Li, Cleo Ng\n", "no column identifies"), ("Name,Name\nEk,Anna\n", "either column 1 or column 2"),
     ("Numero,Kuka\n41200,Anna Ek\n41201,Ben Li\n", "row 1 could be either a student or a row of unrecognised headings"),
     ("Name,Email\nAnna\0,anna@uni.example\n\n", "not a plain text file"),
-    ("Name\nAnna Ek\n".encode("utf-16-le"), "not a plain text file"),
     ("Name\nAnna Ek\n".encode("utf-16")[:-1], "not a plain text file"),
-    ("Name\nИван Петров\n".encode("cp1251"), "would be garbled"),
-    ("".join(f"s{number}\n" for number in range(2 * MOST)), "more than 5,020 rows")], ids=range(10))
+    ("".join(f"s{number}\n" for number in range(2 * MOST)), "more than 5,020 rows")], ids=range(8))
 def test_lists_that_are_not_clear_are_refused(tmp_path, text, says):
     with pytest.raises(GradebookError, match=says):
         read(tmp_path, text)

@@ -176,7 +176,8 @@ def test_marks_that_a_configuration_changes_are_known(tmp_path):
     path = tmp_path / "source" / "ps1" / "hw1.ipynb"
     path.parent.mkdir(parents=True)
     path.write_text(json.dumps(nbgrader(text, test)))
-    (path.parent / "81.txt").write_text("for the hidden test")
+    (path.parent / "hidden").mkdir()
+    (path.parent / "hidden" / "81.txt").write_text("for the hidden test")
     (tmp_path / "nbgrader_config.py").write_text(CONFIG)
     usual = assignment_of(hand_in_of(nbgrader()), "hw1")
     assignment = read_assignment(path)

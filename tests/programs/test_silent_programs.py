@@ -61,6 +61,13 @@ def test_service_must_resume_after_a_restart(dslab, refusing, words, verdict, wh
     assert found["verdict"] == verdict and why in found["why"]
 
 
+@pytest.mark.parametrize(("allowance", "verdict"), [("", "unknown"), ("--availability 0.2", "ok")])
+def test_a_server_must_not_ignore_requests_in_a_run_without_faults(dslab, refusing, allowance, verdict):
+    command = refusing("kind == 'read' and body['msg_id'] % 3 == 0", "silently")
+    found = dslab(f"-w lin-kv --node-count 1 --time-limit 20 --no-page {allowance}", command)
+    assert found["verdict"] == verdict
+
+
 def test_no_service_is_due_during_a_fault(dslab, refusing):
     found = dslab("-w lin-kv --node-count 1 --time-limit 20 --no-page --fault kill:n0:4000-20000", refusing("False"))
     assert found["verdict"] == "ok"

@@ -75,7 +75,7 @@ def test_what_cannot_be_read_gets_one_sentence(tmp_path, files, said):
 
 @pytest.mark.parametrize("encoding", ["utf-8", "cp1252", "utf-16"])
 def test_the_written_half_may_be_long_and_in_another_encoding(tmp_path, encoding):
-    text = "Größe\n" + "A" * 210_000
+    text = "The leader keeps its log on the disk.\n" * 6_000 + "Written by Jürgen Größe.\n"
     team = read_team(write(tmp_path, FILES | {"design.md": text.encode(encoding)}))
     assert team.design == text and len(team.notes) == (encoding != "utf-8")
 

@@ -169,8 +169,6 @@ DOORS = {
     "simulate": lambda system: simulate(system, seed=1, schedule=WRITES, until=10),
     "schedule": lambda system: Lab(system, schedule=WRITES, until=10),
     "request": lambda system: Lab(system, until=10).request("x = 5"),
-    "list": lambda system: find_failure(system, 1, until=600, workload=["x", "x = 5"]),
-    "function": lambda system: find_failure(system, 1, until=600, workload=lambda random, number: "x = 5"),
     "explore": lambda system: explore(system, requests=[{"command": "x = 5"}], states=10),
 }
 
@@ -180,8 +178,14 @@ def test_code_gets_one_warning_at_its_line_with_what_was_meant(door):
     result, seen = caught(lambda: DOORS[door](raft.cluster(3)))
     assert [(warning.filename, warning.lineno) for warning in seen] == [(__file__, DOORS[door].__code__.co_firstlineno)]
     assert '"x=5"' in str(seen[0].message)
-    if door in ("list", "function", "explore"):
+    if door == "explore":
         assert str(seen[0].message) in result.text
+
+
+@pytest.mark.parametrize("workload", [["x", "x = 5"], lambda random, number: "x = 5"], ids=["list", "function"])
+def test_a_search_refuses_a_workload_that_would_be_misread(workload):
+    with pytest.raises(ScheduleError, match='Did you mean "x=5"'):
+        find_failure(raft.cluster(3), 1, until=600, workload=workload)
 
 
 CHECKERS = {

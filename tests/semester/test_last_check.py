@@ -69,7 +69,7 @@ def test_a_column_that_only_an_older_download_has_is_named(capsys):
 def test_an_export_of_moodle_in_percentages_is_named(capsys):
     begin(WORKSHEET)
     download_another(TABLES["moodle"].replace("Real", "Percentage").format("80.00 %", "70.00 %"))
-    assert totals(WITH_GRADEBOOK)[0] == 80
+    assert totals(WITH_GRADEBOOK)[0] == 40
     assert "a: not compared with other.csv" in capsys.readouterr().err
 
 
