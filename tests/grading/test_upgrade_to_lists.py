@@ -1,4 +1,4 @@
-"""Assignments of edition 2027.5 have no list and no `hidden/`. They keep their points after the steps that are printed."""
+"""Assignments of edition 2027.5 have no list and no `hidden/`. The printed steps keep their points."""
 
 import json
 import re
