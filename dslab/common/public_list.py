@@ -79,8 +79,16 @@ def files_below(root: Path, folder: Path) -> Iterator[str]:
     for here, folders, names in os.walk(folder):
         folders[:] = filter(_is_in_a_folders_line, folders)
         for name in names:
-            if not name.startswith("."):
+            if not name.startswith(".") and not leads_to_dot_file(Path(here, name)):
                 yield Path(here, name).relative_to(root).as_posix()
+
+
+def leads_to_dot_file(path: Path) -> bool:
+    """Tell whether a path is a link to a dot-file, or into a dot-folder other than those around the link."""
+    if not path.is_symlink():
+        return False
+    steps = set(Path(os.path.realpath(path)).parts) - set(path.parent.resolve().parts)
+    return any(step.startswith(".") for step in steps)
 
 
 def is_listed(name: str, lines: Collection[str]) -> bool:

@@ -193,7 +193,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     """Grades a class and writes its reports."""
     notebook = read_instructors(options.assignment)
     assignment = assignment_of(notebook, options.assignment.stem)
-    beside = checked_beside(options.assignment, notebook)
+    beside = checked_beside(options.assignment, notebook, trusts_list=not options.grade_anyway)
     own = None if options.grade_anyway else read_bytes(options.assignment)
     if not options.grade_anyway and (faults := faults_in_text(assignment, beside)):
         raise OwnAnswersError("\n".join(faults))
@@ -315,6 +315,14 @@ def _exercises(assignment: Path) -> list[str]:
         return []
 
 
+def _refuse_unlisted(assignment: Path, failure: str) -> None:
+    """Raises HandInError if the instructor's own answers may have failed for lack of a file that is not listed."""
+    try:
+        checked_beside(assignment, read_instructors(assignment), trusts_list=False)
+    except HandInError as error:
+        raise HandInError(f"{failure}\n  This may be because {error}") from None
+
+
 def _class(options: argparse.Namespace) -> int:
     """Grades a class; what cannot be done is one line."""
     try:
@@ -325,7 +333,11 @@ def _class(options: argparse.Namespace) -> int:
         found = collect_class(options, for_assignment(found, name, exercises))
         if all(hand_in.problem.startswith(NOT_A_NOTEBOOK) for hand_in in found):
             raise UsageError("no .ipynb files were found: pass the folder that contains the hand-ins")
-        return _graded(options, found)
+        try:
+            return _graded(options, found)
+        except OwnAnswersError as error:
+            _refuse_unlisted(options.assignment, str(error))
+            raise
     except HandInError as error:
         print(f"{options.source}: {error}", file=sys.stderr)
     except (UsageError, ClassroomError, OutputError) as error:

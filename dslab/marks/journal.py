@@ -106,16 +106,17 @@ class Journal:
         parts = (self._about, name.encode("utf-8", "backslashreplace"), data)
         return hashlib.sha256(b"".join(hashlib.sha256(part).digest() for part in parts)).hexdigest()
 
-    def has_passed(self, key: str) -> bool:
-        """Whether the instructor's own answers got all points, as `keep_passed` was told."""
+    def own_endings(self, key: str) -> dict[str, str] | None:
+        """Returns what `keep_passed` was told, or None if the instructor's own answers have yet to be tried."""
         try:
-            return (self.folder / _OWN).read_text(encoding="utf-8") == key
-        except (OSError, ValueError):
-            return False
+            record = json.loads((self.folder / _OWN).read_text(encoding="utf-8"))
+            return dict(record[key])
+        except (OSError, ValueError, KeyError, TypeError):
+            return None
 
-    def keep_passed(self, key: str) -> None:
-        """Remembers that the instructor's own answers got all points."""
-        self._out.write(f"{FOLDER}/{_OWN}", key)
+    def keep_passed(self, key: str, endings: dict[str, str]) -> None:
+        """Remembers that the instructor's own answers got all points, and how their checks ended."""
+        self._out.write(f"{FOLDER}/{_OWN}", json.dumps({key: endings}))
 
     def find(self, file: str, key: str) -> Finished | None:
         """The finished hand-in, or None: there is none, it was made from something else, its file is broken."""

@@ -25,7 +25,7 @@ from dslab.common.public_list import list_beside
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import NBGRADER_STUB, assignment_of, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
-from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, read_notebook
+from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, json_of, read_bytes, read_notebook
 from dslab.grading.reading.support_files import Beside, listed_beside, read_files
 from dslab.grading.reading.unlisted_files import checked_beside, find_unlisted
 from dslab.grading.trial import try_assignment
@@ -259,6 +259,22 @@ def _texts_in(files: dict[str, bytes]) -> Iterator[tuple[str, bytes]]:
             yield from ((name, text) for _, text in members_of(data))
 
 
+def _refuse_neighbours_secrets(path: Path, files: dict[str, bytes]) -> None:
+    """Raises ReleaseError if one of these files quotes a secret of another assignment in the same folder."""
+    others = sorted(set(path.parent.glob("*.ipynb")) - {path}) if files else []
+    for other in others:
+        try:
+            notebook = json_of(read_bytes(other))
+            student_version(notebook)
+        except (HandInError, ReleaseError):  # it is no instructor's notebook
+            continue
+        try:
+            student_version(notebook, list(_texts_in(files)))
+        except ReleaseError as error:
+            remedy = f"If that is harmless, give the file a line of its own in {list_beside(path).name}"
+            raise ReleaseError(f"not released, because of {other.name}: {error}. {remedy}") from None
+
+
 def release(path: Path, folder: Path) -> list[str]:
     """Writes the students' version of the notebook at `path` into a folder; what to tell, line by line.
 
@@ -272,6 +288,7 @@ def release(path: Path, folder: Path) -> list[str]:
     if faults := list(unsafe_files(path, files, listed.by_own_line)):
         raise ReleaseError("\n  ".join(["not released:", *faults]))
     made = student_version(notebook, list(_texts_in(files)))
+    _refuse_neighbours_secrets(path, {name: data for name, data in files.items() if name not in listed.by_own_line})
     target = folder / path.name
     if target.resolve() == path.resolve():
         raise ReleaseError("--out is the folder that contains the instructor notebook: choose a different one")
@@ -283,7 +300,8 @@ def release(path: Path, folder: Path) -> list[str]:
     faults, remarks = try_assignment(notebook, beside)
     if faults:
         unlisted = find_unlisted(path.parent, hand_in_of(notebook).cells, dict(beside.files))
-        faults += filter(None, [unlisted.advice(str(list_beside(path)))])
+        if advice := unlisted.advice(str(list_beside(path))):
+            faults.append(advice)
         raise ReleaseError("\n  ".join(["not released, because it would be graded wrongly:", *faults]))
     for remark in remarks:
         print(f"warning: {path}: {remark}", file=sys.stderr)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from dslab.common.outputs import record_of
-from dslab.common.public_list import HIDDEN, files_below, find_listed, lines_to_add, list_beside, read_lines
+from dslab.common.public_list import HIDDEN, files_below, find_listed, is_listed, lines_to_add, list_beside, read_lines
 from dslab.release.files import Files
 from dslab.release.selection.links import links_in_file
 from dslab.release.selection.safety_net import remedy_for, why_refused
@@ -42,8 +42,14 @@ def left_from_earlier(path: Path, folder: Path, files: Files) -> Iterator[str]:
     lines = [line for other in path.parent.glob("*.public.txt") for line in read_lines(other)]
     listed = {*files, *find_listed(path.parent, lines).files}
     unlisted = [name for name in released if name not in listed and not name.endswith((".ipynb", ".public.txt"))]
-    if now_hidden := [name for name in unlisted if (path.parent / HIDDEN / name).is_file()]:
-        yield f"the earlier release has files that are now in {HIDDEN}/. Delete from {folder}: {', '.join(now_hidden)}"
-    if beside := [name for name in unlisted if (path.parent / name).is_file()]:
+    beside = [name for name in unlisted if (path.parent / name).is_file()]
+    # The other files may belong to an assignment from another folder.
+    has_others = any(name.endswith(".ipynb") and not (path.parent / name).is_file() for name in released)
+    gone = [name for name in unlisted if name not in beside]
+    if has_others:
+        gone = [name for name in gone if is_listed(name, lines) or (path.parent / HIDDEN / name).is_file()]
+    if gone:
+        yield f"the earlier release has files that you have moved or deleted. Delete from {folder}: {', '.join(gone)}"
+    if beside:
         addition = lines_to_add(str(list_beside(path)), beside)
         yield f"the earlier release has files that are not listed. Delete them from {folder}, or {addition}"

@@ -12,6 +12,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 
 from test_assignment import cell, nbgrader
 
+from dslab.grading import cli as grade
 from dslab.grading.reading import support_files
 from dslab.grading.reading.hand_in_file import HandInError, read_notebook
 from dslab.grading.reading.named_files import named_files
@@ -49,7 +50,7 @@ def folder(tmp_path):
     (place / "tools/draw.py").write_text("plot = print")
     (place / "hidden/expected.txt").write_text("81")
     (place / "hw1.public.txt").write_text("helpers.py\nmap.png\nmore.csv\nparts/\nsetup.py\ntable.csv\ntools")
-    notebook = nbgrader(test=TEST + "### END HIDDEN TESTS")
+    notebook = nbgrader(test=f'assert open("table.csv").read()\n{TEST}### END HIDDEN TESTS')
     notebook["cells"][0]["source"] = SETUP
     notebook["cells"].insert(0, cell("![a map](map.png)") | {"cell_type": "markdown"})
     (place / "hw1.ipynb").write_text(json.dumps(notebook))
@@ -140,3 +141,53 @@ def test_a_take_away_cell_brings_none_of_the_files_that_it_would_write(tmp_path)
         (tmp_path / name).write_text("mine = 1\n")
     cells = ["import helpers", "%%take_away serve counter.py\nfrom answer import serve"]
     assert named_files(tmp_path, cells) == ["helpers.py"]
+
+
+def released(folder):
+    out = folder.parent / "out"
+    status = main([str(folder / "hw1.ipynb"), "--out", str(out)])
+    return status, {path.relative_to(out).as_posix() for path in out.rglob("[!.]*")}
+
+
+@pytest.mark.slow
+def test_a_folders_line_includes_no_link_to_a_dot_file(folder):
+    (folder / "parts/settings").symlink_to(folder / ".env")
+    status, names = released(folder)
+    assert status == 0 and "parts/0.txt" in names and "parts/settings" not in names
+
+
+@pytest.mark.slow
+def test_a_release_stops_if_an_earlier_one_has_a_file_that_was_withdrawn(folder, capsys):
+    put(folder, {"parts/plan.txt": "the next exam"})
+    assert released(folder)[0] == 0
+    (folder / "parts/plan.txt").unlink()
+    assert released(folder)[0] == 1 and "parts/plan.txt" in capsys.readouterr().err
+
+
+def test_a_release_stops_at_an_archive_of_the_hidden_folder(folder, capsys):
+    put(folder, {"parts/backup.zip": zipped("81", "hidden/expected.txt")})
+    assert released(folder) == (1, set()) and "hidden/ folder" in capsys.readouterr().err
+
+
+def test_a_release_stops_at_the_solution_of_another_week(folder, capsys):
+    line = "return functools.reduce(operator.mul, [x, x])"
+    answer = f"def square(x):\n    ### BEGIN SOLUTION\n    {line}\n    ### END SOLUTION"
+    put(folder, {"hw2.ipynb": json.dumps(nbgrader(answer)), "parts/next.txt": line})
+    assert released(folder) == (1, set()) and "because of hw2.ipynb" in capsys.readouterr().err
+
+
+def test_a_file_that_only_a_hidden_test_names_is_not_offered_with_its_folder(folder, capsys):
+    notebook = nbgrader(test=TEST.replace("expected.txt", "parts/1.txt") + "### END HIDDEN TESTS")
+    notebook["cells"][0]["source"] = 'FOLDER = "parts"'
+    put(folder, {"hw1.ipynb": json.dumps(notebook)})
+    (folder / "hw1.public.txt").unlink()
+    assert released(folder)[0] == 1 and "parts/1.txt -> hidden/parts/1.txt" in capsys.readouterr().err
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("flags", [[], ["--grade-anyway"]])
+def test_nobody_is_graded_without_a_file_that_the_list_lacks(folder, capsys, flags):
+    put(folder, {"hw1.public.txt": "helpers.py\nmore.csv\nparts/\nsetup.py\ntools"})
+    put(folder.parent, {"in/anna.ipynb": (folder / "hw1.ipynb").read_text()})
+    paths = [folder.parent / "in", "--assignment", folder / "hw1.ipynb", "--out", folder.parent / "reports"]
+    assert grade.main([*map(str, paths), *flags]) == 2 and "\n    table.csv" in capsys.readouterr().err

@@ -6,11 +6,13 @@ import sys
 import pytest
 from IPython.core.interactiveshell import InteractiveShell
 
+from dslab.grading import cli as grade
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.running import worker
 from dslab.grading.running.lower_result import CHANGES_ARGUMENT
+from dslab.marks.reports import read_results
 from dslab.release import assignment as release
 from dslab.sandbox import confinement
 from tests.grading.assignments.sheet import answer, cell, check
@@ -128,6 +130,26 @@ def test_release_refuses_a_last_value_that_could_mean_anything(tmp_path, capsys,
     assert ("cannot read as a verdict" in capsys.readouterr().err) == is_refused
 
 
+@pytest.mark.slow
+@in_the_grader
+@pytest.mark.parametrize(
+    ("test", "wrong"),
+    [
+        ("def judge(value):\n    return None if value == 4 else 'wrong'\njudge(f(3))", "1"),
+        ("f(3) and f(3) == 4", "[]"),
+        ("f(3) and f(3) == 4", "None"),
+    ],
+)
+def test_an_answer_fails_if_the_check_ends_otherwise_than_for_the_model_answer(tmp_path, test, wrong):
+    (tmp_path / "in").mkdir()
+    (tmp_path / "lab.ipynb").write_text(json.dumps(sheet(ADDS_ONE, test)))
+    arguments = [str(tmp_path / "in"), "--assignment", str(tmp_path / "lab.ipynb"), "--out", str(tmp_path / "out")]
+    for name, code in (("anna", ADDS_ONE), ("ben", f"def f(n):\n    return {wrong}")):  # Ben comes in a later run
+        (tmp_path / "in" / f"{name}.ipynb").write_text(json.dumps(sheet(code, test)))
+        assert grade.main([*arguments, "--workers", "1"]) == 0
+    assert [hand_in["points"] for hand_in in read_results(tmp_path / "out")[1]] == [10, 0]
+
+
 KEEPS_LIST = (
     "class f:\n    def __init__(self, xs):\n        self.xs = xs\n    def push(self, x):\n        self.xs.append(x)"
 )
@@ -136,6 +158,8 @@ CHANGES = {
     "by keyword": (SORTS_IN_PLACE, "xs = [3, 1, 2]\nf(xs=xs)\nassert xs == [3, 1, 2]"),
     "not forbidden": (SORTS_IN_PLACE, "xs = [3, 1, 2]\nassert f(xs) == [1, 2, 3]"),
     "only moved": (SORTS_IN_PLACE, "first = [1]\nxs = [[2], first]\nf(xs)\nassert any(x is first for x in xs)"),
+    "inside a list": ("def f(rows):\n    rows[0].sort()", "row = [2, 1]\nf([row])\nassert row == [2, 1]"),
+    "by a generator": ("def f(xs):\n    while xs:\n        yield xs.pop()", "xs = [1]\nlist(f(xs))\nassert xs"),
     "inside a dict": ("def f(d):\n    d['log'].append(1)", "log = []\nf({'log': log})\nassert not log"),
     "inside a tuple": ("def f(pair):\n    pair[0].add(1)", "seen = set()\nf((seen, 2))\nassert not seen"),
     "a given object": ("def f(box):\n    box.items = [1]", "box = Box([])\nf(box)\nassert box == Box([])"),

@@ -37,3 +37,10 @@ def is_no_failure(value: object) -> bool:
 def is_understood(value: object) -> bool:
     """Tell whether a value is nothing, a number of points or a verdict."""
     return value is None or isinstance(value, Real) or verdict_of(value) is not None
+
+
+def ending_of(value: object) -> str:
+    """Return "nothing", "points" for a number or a verdict, or "other"."""
+    if value is None:
+        return "nothing"
+    return "points" if is_understood(value) else "other"

@@ -85,13 +85,12 @@ def find_failure(
     is_users_workload = workload is not None and _is_called_by_user()
     chosen, workload = _choose_actions(system, offer := offer_of(system), kinds, workload)
     commands, requests = noting(workload)
-    if is_users_workload:
-        _refuse_misread(requests, system)
+    users_requests = requests if is_users_workload else ()
+    _refuse_misread(users_requests, system)
     judge = Judge(_with_promises(system, offer) if offer else system)
     found = _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
-    if is_users_workload and callable(workload):  # only now has a function shown its commands
-        _refuse_misread(requests, system)
-    asked = [*(requests if is_users_workload and runs else ()), *(act for case in cases for act in case.schedule)]
+    _refuse_misread(users_requests, system)  # only now has a function shown its commands
+    asked = [*(users_requests if runs else ()), *(act for case in cases for act in case.schedule)]
     return _with_misreading(found, warn_of_commands(asked, system))
 
 

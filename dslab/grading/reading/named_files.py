@@ -1,7 +1,8 @@
 """Finds the files in a folder that a notebook's text names, as in `open("table.csv")` or `import helpers`.
 
-This is a guess, so it never decides what students get; see `common/public_list.py`. It tells a lecturer which lines a
-list may lack, and it finds the given files in a student's own folder, where nothing is secret.
+This is a guess, so it never gives out a file that no list names; see `common/public_list.py`. It tells a lecturer which
+lines a list may lack, keeps the listed files of other notebooks out of one week's list, and finds the given files in a
+student's own folder, where nothing is secret.
 """
 
 from __future__ import annotations

@@ -37,7 +37,8 @@ class Beside(NamedTuple):
         secret = dict(self.files[self.given :])
         needed = find_modules(answers, dict(self.files).get).files.keys() & secret.keys()
         data_files = {name for name in secret if not name.endswith(".py")}
-        needed |= {name for name in data_files if needed or any(name in answer for answer in answers)}
+        named = {name for name in data_files if any(name in answer for answer in answers)}
+        needed |= data_files if needed else named
         if not needed:
             return self
         given = [*self.files[: self.given], *(file for file in secret.items() if file[0] in needed)]
@@ -49,7 +50,9 @@ class Beside(NamedTuple):
         given = dict(self.files[: self.given])
         hidden = {name: data for name, data in self.files[self.given :] if name.startswith(f"{HIDDEN}/")}
         lines = ["# The files that students get with this notebook.", *given]
-        return given | hidden | {list_beside(Path(notebook)).name: "".join(f"{line}\n" for line in lines).encode()}
+        list_name = list_beside(Path(notebook)).name
+        list_text = "".join(f"{line}\n" for line in lines)
+        return given | hidden | {list_name: list_text.encode()}
 
 
 NOTHING = Beside()

@@ -54,18 +54,25 @@ def find_unlisted(folder: Path, cells: Sequence[HandInCell], known: Collection[s
         if not name.endswith(".py") or any(f"`{module_name(name)}" in text for text in prose):
             public.append(name)
     used = named_files(folder, [cell.source for cell in code])
+    # Visible code may name only the folder of a file that a hidden test names itself.
+    visible = "\n".join([*prose, *map(_without_hidden_tests, code)])
+    whole = "\n".join(cell.source for cell in code)
+    public = [name for name in public if Path(name).name in visible or Path(name).name not in whole]
     return Unlisted(sorted(set(public) - skipped), sorted(set(used) - skipped - set(public)))
 
 
-def checked_beside(path: Path, notebook: HandIn) -> Beside:
+def checked_beside(path: Path, notebook: HandIn, *, trusts_list: bool = True) -> Beside:
     """Return the files that go with the instructor's notebook at `path`.
+
+    Args:
+        trusts_list: the model answers will show whether the list lacks a file. Otherwise it must have each named one.
 
     Raises:
         HandInError: one is missing, or the notebook uses one about which the lecturer has not decided.
     """
     beside = read_beside(path)
     unlisted = find_unlisted(path.parent, notebook.cells, dict(beside.files))
-    if list_beside(path).is_file():  # then the lecturer has said what students get
+    if trusts_list and list_beside(path).is_file():
         unlisted = unlisted._replace(for_students=[])
     if advice := unlisted.advice(str(list_beside(path))):
         raise HandInError(advice)

@@ -1,8 +1,13 @@
-"""Counts the lower of two runs, for an answer that changes its arguments; see student_process/changed_arguments.py."""
+"""Takes back a pass that does not bear comparison with another run.
+
+That run is the model answer's, or a second one for an answer that changes its arguments; see
+student_process/changed_arguments.py.
+"""
 
 from __future__ import annotations
 
 import math
+from collections.abc import Mapping
 from typing import Any
 
 from dslab.grading.running.outcome import Outcome, Ran
@@ -12,6 +17,19 @@ from dslab.marks.assignment import Assignment
 CHANGES_ARGUMENT = (
     "the answer changes an argument that the check passed to it, so the check fails. Change a copy instead"
 )
+OTHER_ENDING = "the check's last line does not give the result that it gives for a right answer"
+
+
+def with_model_endings(ran: Ran, endings: Mapping[str, str]) -> Ran:
+    """Return the run, in which a check fails if it ends in a complaint or in None, and the model answer's does not."""
+    outcomes, feedback = dict(ran.outcomes), dict(ran.feedback)
+    for check, expected in endings.items():
+        note = feedback.get(check, {})
+        is_alike = note.get("ending") in (expected, "points")
+        if _has_passed(note) and expected in ("nothing", "points") and not is_alike:
+            outcomes[check] = Outcome("error", "AssertionError", OTHER_ENDING)
+            feedback[check] = note | {"checked": False, "error": "AssertionError", "said": OTHER_ENDING}
+    return ran._replace(outcomes=outcomes, feedback=feedback)
 
 
 def changing_exercises(assignment: Assignment, ran: Ran) -> set[str]:

@@ -10,6 +10,7 @@ import marshal
 from collections import deque
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from itertools import zip_longest
 from typing import Any, NamedTuple
 
 from dslab.grading.student_process.change_detection import ATOMS
@@ -17,11 +18,12 @@ from dslab.grading.student_process.wire_format import WireError
 from dslab.sim.message import Message
 from dslab.sim.node import Node
 
-# An object may keep what its constructor got, and change it later. Each call looks at these arguments again, so they
-# must be few and small.
+# An object or a generator may keep its arguments, and change them later. Each call looks at these again, so they must
+# be few and small.
 _MOST_KEPT = 8
 _MOST_KEPT_BYTES = 10_000
 _WITHOUT_REFERENCES = 2  # later versions of `marshal` write other bytes as soon as a part is referenced twice
+_NEW = object()  # stands for an item that the check did not pass
 
 Text = Callable[[Any], str]  # how a value crosses between the processes
 
@@ -40,7 +42,7 @@ class Watcher:
         self._text = text
         self._kept: deque[_Argument] = deque(maxlen=_MOST_KEPT)
 
-    def before(self, call: int, values: Sequence[Any], is_constructor: bool) -> list[_Argument]:
+    def before(self, call: int, values: Sequence[Any], may_keep: bool) -> list[_Argument]:
         """Return the arguments to look at after this call."""
         passed = [
             _Argument(call, position, value, self._state(value))
@@ -48,7 +50,7 @@ class Watcher:
             if type(value) not in ATOMS and not isinstance(value, Message | Node)
         ]
         earlier = [argument._replace(state=self._state(argument.value)) for argument in self._kept]
-        if is_constructor:
+        if may_keep:
             self._kept.extend(argument for argument in passed if len(argument.state) <= _MOST_KEPT_BYTES)
         return earlier + passed
 
@@ -109,8 +111,18 @@ def _with_originals(items: Any, originals: Any, text: Text) -> list[Any]:
     unused: dict[str, deque[Any]] = {}
     for original in originals:
         unused.setdefault(text(original), deque()).append(original)
+    texts = list(map(text, items))
+    moved = [unused[written].popleft() if unused.get(written) else _NEW for written in texts]
+    left = {id(original) for same in unused.values() for original in same}
     found = []
-    for item in items:
-        same = unused.get(text(item))
-        found.append(same.popleft() if same else item)
-    return found
+    for item, same, original in zip_longest(items, moved, originals):
+        if same is _NEW and id(original) in left and _is_changed_copy(original, item):
+            copy_into(original, item, text)
+            same = original
+        found.append(item if same is _NEW else same)
+    return found[: len(texts)]
+
+
+def _is_changed_copy(original: Any, item: Any) -> bool:
+    """Take a new container in the place of an old one for that one, since the check may have a name for it."""
+    return type(original) is type(item) and isinstance(original, list | dict | set)

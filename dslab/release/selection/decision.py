@@ -13,7 +13,15 @@ from pathlib import Path, PurePosixPath
 from dslab.common.contents import contents_in, read_outline
 from dslab.common.first_answers import records_in, remove_records
 from dslab.common.outputs import record_of
-from dslab.common.public_list import COURSE_FILES, COURSE_LIST, HIDDEN, is_listed, lines_to_add, read_lines
+from dslab.common.public_list import (
+    COURSE_FILES,
+    COURSE_LIST,
+    HIDDEN,
+    is_listed,
+    leads_to_dot_file,
+    lines_to_add,
+    read_lines,
+)
 from dslab.common.terminal import command_line
 from dslab.release.cells import has_name, is_answered, key, parse, to_bytes
 from dslab.release.files import COURSE_FILE, SOURCES, CourseError, Files, is_hidden, is_local, omitted_in, read
@@ -173,7 +181,8 @@ class _Selector:
             self._note_outputs(path)
             for entry in sorted(path.iterdir()):
                 inner = f"{name}/{entry.name}"
-                if not is_local(entry.name) and (not entry.name.startswith(".") or inner in self.public):
+                is_dot_file = entry.name.startswith(".") or leads_to_dot_file(entry)
+                if not is_local(entry.name) and (not is_dot_file or inner in self.public):
                     self.collect(inner, entry)
         elif path.is_file() and is_hidden(name):
             self.hidden[_digest(path.read_bytes())] = name
@@ -255,7 +264,9 @@ class _Selector:
         remedy = remedy_for(data, PUBLIC) if reason else f"Move that file elsewhere, or take it out of {PUBLIC}"
         if data.strip() and not has_own_line and digest in self.hidden:
             reason = reason or f"a copy of {self.hidden[digest]}"
-        if reason := reason or (self.written.get(digest, "") if data else ""):
+        if data and not reason:
+            reason = self.written.get(digest, "")
+        if reason:
             self.selection.faults[name] = _printable(f"{name}: {reason}. {remedy}")
 
     def _check_course_file(self, name: str, data: bytes) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from dslab.common.public_list import HIDDEN
 from dslab.release.selection import private_kinds
 from dslab.release.selection.secret_text import Secrets
 from dslab.release.selection.unpacking import UnreadableError, members_of
@@ -21,7 +22,7 @@ def why_refused(data: bytes, secrets: Secrets | None = None, *, has_own_line: bo
         for name, text in members_of(data):
             reason = _dot_file_in(name) or private_kinds.kind_of_output(text)
             if not reason and not has_own_line:
-                reason = private_kinds.likely_kind(text) or _quotation_in(text, secrets)
+                reason = _hidden_folder_in(name) or private_kinds.likely_kind(text) or _quotation_in(text, secrets)
             if reason:
                 return f"{reason} ({name} in the archive)" if name else reason
     except UnreadableError as error:
@@ -39,6 +40,11 @@ def remedy_for(data: bytes, list_name: str) -> str:
 def _dot_file_in(member: str) -> str:
     is_private = not all(map(_HARMLESS.fullmatch, _DOT_FILE.findall(member)))
     return "an archive with a dot-file, which may hold a password or a history" if is_private else ""
+
+
+def _hidden_folder_in(member: str) -> str:
+    folders = re.split(r"[/\\]", member.casefold())[:-1]
+    return f"an archive with a {HIDDEN}/ folder" if HIDDEN in folders else ""
 
 
 def _quotation_in(text: bytes, secrets: Secrets | None) -> str:
