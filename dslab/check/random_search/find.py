@@ -77,21 +77,24 @@ def find_failure(
         >>> found.passed, found.verdict.title
         (False, 'Linearizable')
     """
-    from dslab.protocols.offers import offer_of
-
     _check_arguments(system, runs, seed, until, events, cases)
     if system.clients and getattr(system.classes[system.clients[0]], "asks_programs", False):
         return _run_search(_of_programs(system, kinds, workload, until, events), runs, seed, cases, shorten, progress)
-    is_users_workload = workload is not None and _is_called_by_user()
-    chosen, workload = _choose_actions(system, offer := offer_of(system), kinds, workload)
-    commands, requests = noting(workload)
-    users_requests = requests if is_users_workload else ()
+    chosen, drawn_from = _choose_actions(system, offer := _offer_of(system), kinds, workload)
+    commands, requests = noting(drawn_from)
+    users_requests = requests if workload is not None and _is_called_by_user() else ()
     _refuse_misread(users_requests, system)
     judge = Judge(_with_promises(system, offer) if offer else system)
     found = _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
     _refuse_misread(users_requests, system)  # only now has a function shown its commands
     asked = [*(users_requests if runs else ()), *(act for case in cases for act in case.schedule)]
     return _with_misreading(found, warn_of_commands(asked, system))
+
+
+def _offer_of(system: System) -> Any:
+    from dslab.protocols.offers import offer_of  # the protocols import this package
+
+    return offer_of(system)
 
 
 def _is_called_by_user() -> bool:
