@@ -17,6 +17,7 @@ from dslab.common.outputs import Output, record_of
 from dslab.marks.export_record import COPIES, Export, student_ids
 from dslab.marks.file_names import file_names
 from dslab.marks.gradebook_rows import Settled
+from dslab.marks.holds.class_holds import is_placeholder
 from dslab.marks.holds.doubt_list import STYLE, Reason, minimal_file, reasons_of, resemblances, without_held_sums
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Excused, Final, Held, Outcome, mark_in
@@ -55,6 +56,11 @@ _ABOUT_FILES = (
         "left out of the feedback zip, because Canvas can return our feedback only for an .ipynb or .zip file; write "
         "to them yourself",
     ),
+    (
+        "is_outside_zip",
+        "output",
+        "left out of the feedback zip, because the file did not come from the platform; send them their page yourself",
+    ),
 )
 
 
@@ -87,6 +93,7 @@ def _rows(
     """Yields what the page says of each hand-in, and then of each student who has none."""
     files = file_names([hand_in["name"] for hand_in in hand_ins], folder)
     sources, claimed = origins([*hand_ins, *waiting]), set[int]()
+    has_zip = any(origin.platform in PLATFORMS for origin in sources.values())
     for hand_in in map(dict, [*hand_ins, *({"held": ("machine",), **hand_in} for hand_in in waiting)]):
         name, origin = hand_in["name"], sources[hand_in["name"]]
         row = hand_in | {"label": names.of_hand_in[name], "student": origin.student} | _shown(mark_in(hand_in))
@@ -109,6 +116,7 @@ def _rows(
         if row["state"] in ("final", "held"):
             row["to_mark"] = count_unmarked(hand_in)
             row["lacks_feedback"] = origin.platform == "canvas" and not can_return_in_canvas(hand_in)
+            row["is_outside_zip"] = has_zip and not origin.platform and not is_placeholder(cast("Entry", hand_in))
         yield row
     if settled:
         for place in sorted(set(settled.roster.students) - claimed):

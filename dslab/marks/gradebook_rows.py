@@ -174,11 +174,15 @@ class Settled:
 
     @property
     def entries(self) -> dict[str, Entry]:
-        """`hand_ins` as `mark_in` reads them. A team's is held while any member is, since all of them get its page."""
+        """`hand_ins` as `mark_in` reads them. A team's is held only while all of its members are."""
         entries = dict(self.hand_ins)
         is_owner_sought = any(doubt.kind == "whose" and doubt.rows for doubt in self.doubts)
         for name, hand_in in self.hand_ins.items():
             if rows := self.matches[name].rows:
+                holds = [self.doubts.holding(row) for row in rows if row not in self.excused]
+                if self.matches[name].clear and any(holds) and not all(holds):
+                    entries[name] = hand_in | {"held": (), "members_differ": True}
+                    continue
                 reasons = [kind for row in rows for kind in self.doubts.holding(row)]
                 reasons += reasons_in(hand_in) if "replaced_by" in hand_in else ()
                 entries[name] = hand_in | {"held": tuple(dict.fromkeys(reasons))}

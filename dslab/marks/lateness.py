@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
 from dslab.marks.assignment import number, total
 from dslab.marks.platforms.headings import cell_of, kind_of, number_of, row_text
-from dslab.marks.platforms.lists import Listing, Scope, TableDoubt
+from dslab.marks.platforms.lists import Listing, Scope, TableDoubt, Target
 from dslab.marks.platforms.tables import GradebookError, Rows
 from dslab.marks.platforms.times import read_deadline, time_of, time_text
 from dslab.marks.platforms.unread import check_unread
@@ -150,6 +151,7 @@ def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], lis
         GradebookError: a row or a column can't be meant as it is, or can mean two things.
     """
     found: dict[str, datetime] = {}
+    are_spans: dict[tuple[str, Target], list[bool]] = defaultdict(list)  # of each student's extensions
     lines, doubts, timestamp = [], [], deadline.zone.timestamp
     for name, rows in deadline.extensions:
         table = Listing(name, rows, scope, _is_time)
@@ -170,6 +172,7 @@ def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], lis
                     table.inform(f"{table.where(row)}: this extends the deadline by {days} days; check the date.")
                 if any(timestamp(found.get(one, time)) != timestamp(time) for one in target.hand_ins):
                     table.inform(f"{student}: there are several extensions, so the latest deadline applies.")
+                are_spans[student, target].append(not _DATE.search(_until(table, row)))
                 found |= {one: max(time, found.get(one, time), key=timestamp) for one in target.hand_ins}
         if not table.rows and not table.doubts:
             table.inform(f"{name}: this table of extensions has no rows; fill it in.")
@@ -177,7 +180,16 @@ def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], lis
             table.inform(f"{name}: ignored row{'s' * (len(empty) > 1)} {some(empty, 100)}, where no extension is "
                          "given.")
         doubts += table.doubts
-    return found, lines, doubts
+    return found, lines, [*doubts, *_may_add_up(are_spans)]
+
+
+def _may_add_up(are_spans: Mapping[tuple[str, Target], list[bool]]) -> Iterator[TableDoubt]:
+    """Yield the students with several extensions, of which one may be meant on top of another."""
+    by_target: dict[Target, list[bool]] = defaultdict(list)
+    for (student, target), theirs in are_spans.items():
+        by_target[target] += theirs
+        if len(by_target[target]) > 1 and any(by_target[target]):
+            yield TableDoubt("extensions", (target,), f"{student}: only the latest of several extensions counts.")
 
 
 def days_late(time: datetime, due: datetime, grace: timedelta = timedelta()) -> int:

@@ -24,7 +24,7 @@ _LATE = ("due", "late_penalty", "grace")
 _RULINGS = ("accept", "overrule", "accept_all")
 _OF_COLUMN = (*_RULINGS, "column")  # of a folder of reports, they are about its column on the platform
 _OF_REPORTS = ("exercises", "worksheet", "owners", "marks", "extensions", "strike", "struck", "attempt", "rows_for",
-               "drop", "assignment", *_RULINGS, *_LATE)
+               "drop", "assignment", "paper", *_RULINGS, *_LATE)
 _OF_TABLE = ("max_points",)
 _SOURCE = ("reports", "table", *_OF_REPORTS, "column", "confirm", *_OF_TABLE)
 _OF_RESIT = ("resit_of", "cap", "counts", "students")
@@ -110,6 +110,13 @@ class Section:
         if choices and name in self and value not in choices:
             raise self.error(f"`{name}` cannot be {quoted(value)}; {nearest(value, choices)}")
         return value.strip()
+
+    def truth(self, name: str, default: bool) -> bool:
+        """True or false."""
+        value = self.values.get(name, default)
+        if not isinstance(value, bool):
+            raise self.error(f"write `{name} = {str(not default).lower()}`, without quotes, or delete that line")
+        return value
 
     def texts(self, name: str) -> list[str]:
         """One text or a list of them."""
@@ -551,4 +558,5 @@ def _decision(section: Section, table: str, named: Mapping[str, list[Work]], nam
         raise section.error("`work` names several pieces of work; write an adjustment for each")
     bounds = {"days": (0, 1000), "new_total": (0, _MOST), "points": (-_MOST, _MOST), "percent": (-100, 100)}
     amount = section.number(kind, *bounds[kind]) if kind in bounds else None
-    return Decision(kind, section, works, amount or Fraction(0), section.text("reason"))
+    is_placeholder = section.text("reason") in ("…", "...")  # from an example
+    return Decision(kind, section, works, amount or Fraction(0), "" if is_placeholder else section.text("reason"))

@@ -42,9 +42,7 @@ def read_rulings(section: Section, course: Class, people: People, where: str) ->
             raise section.error(
                 f"the mark {mark} for {course.shown(row)} appears under both `accept` and `overrule`; delete one"
             )
-    if not isinstance(accept_all := section.values.get("accept_all", False), bool):
-        raise section.error("write `accept_all = true`, without quotes, or delete that line")
-    return Rulings(marks["accept"], marks["overrule"], accept_all, where)
+    return Rulings(marks["accept"], marks["overrule"], section.truth("accept_all", default=False), where)
 
 
 def downloads(

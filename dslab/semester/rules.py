@@ -6,22 +6,14 @@ The file's rules are read afresh and never remembered, so one that is deleted th
 from __future__ import annotations
 
 from copy import deepcopy
-from pathlib import Path
 
 from dslab.marks.export_record import Export, Kept
 from dslab.marks.holds.doubts import Doubt
-from dslab.marks.manual_marks import is_begun
+from dslab.marks.manual_marks import marks_files_in
 from dslab.marks.platforms.headings import key
-from dslab.marks.platforms.tables import read_rows
 from dslab.marks.platforms.times import time_text
 from dslab.marks.text import points_text
 from dslab.semester.plan import Source
-
-
-def saved_marks(reports: Path) -> list[Path]:
-    """Return the files of marks that lie in a folder of reports."""
-    files = [*sorted(reports.glob("marks-*.json")), *sorted(reports.glob("marks/[!.]*.json"))]
-    return files + [sheet for sheet in sorted(reports.glob("by-hand*.csv")) if is_begun(read_rows(sheet))]
 
 
 def _values(source: Source) -> dict[str, str | float]:
@@ -47,7 +39,7 @@ def join_rules(source: Source, export: Export) -> list[Doubt]:
     section, doubts = source.section, []
     export.rules = rules = deepcopy(export.flags)
     if export.is_weekly:
-        for path in saved_marks(export.folder):
+        for path in marks_files_in(export.folder):
             export.give(rules.marks, path)
     for what in section.texts("drop"):
         export.drop(what)
@@ -77,7 +69,7 @@ def join_rules(source: Source, export: Export) -> list[Doubt]:
 def _perhaps_deleted(source: Source, export: Export) -> list[Doubt]:
     """Name the rules of an old record that may have come from a flag, or from a line that is gone."""
     stored = export.last["rules"]
-    rest, saved = not_in_file(export.rules, source, export), {path.name for path in saved_marks(export.folder)}
+    rest, saved = not_in_file(export.rules, source, export), {path.name for path in marks_files_in(export.folder)}
     rest.marks = [table for table in rest.marks if table in stored["marks"] and table["name"] not in saved]
     rest.extensions = [table for table in rest.extensions if table in stored["extensions"]]
     rest.strike = [question for question in rest.strike if question in stored["strike"]]

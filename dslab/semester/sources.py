@@ -35,7 +35,7 @@ from dslab.marks.platforms.roster import Roster, fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.platforms.times import time_text
 from dslab.marks.reports import read_results
-from dslab.marks.results import MACHINE, Entry, by_hand, unmarked, without_hand_in
+from dslab.marks.results import MACHINE, NO_TEXT, Entry, by_hand, unmarked, without_hand_in
 from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
@@ -45,6 +45,7 @@ from dslab.semester.people import Class, People, in_our_words, roster_in, told_a
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
 from dslab.semester.platform import downloads, read_rulings
 from dslab.semester.rules import join_rules
+from dslab.semester.teams import FormerTeams, ListedTeams, listed_teams
 
 Data = dict[str, Any]
 GRADED, ABSENT, EXCUSED, OPEN = "graded", "not handed in", "excused", "not graded yet"
@@ -247,6 +248,17 @@ def _elective(check: Data) -> Data:
     return marked | check | {"elective": True, "points": 0, "max_points": 0}
 
 
+def _without_paper(hand_in: Data) -> Data:
+    """An exam that nobody wrote on paper: a blank answer earns 0, and a student without a notebook was absent."""
+    if "on_paper" in hand_in:
+        return hand_in | {"no_paper": True}
+    checks = []
+    for check in hand_in.get("checks", ()):
+        is_blank = by_hand(check) and check.get("version") == NO_TEXT and not check.get("sketches")
+        checks.append(check | {"remark": ""} if is_blank else check)
+    return hand_in | {"checks": checks}
+
+
 class _Reports:
     """A folder of reports, settled by the file's rules and those that were given by flag."""
 
@@ -265,12 +277,21 @@ class _Reports:
             raise self.section.error(f"the results in {source.path} are damaged or are not worth any points; grade the "
                                      "hand-ins again, or remove this work if all of it is elective")
         self.chosen = self._chosen(results)
+        if not self.section.truth("paper", default=True):
+            results = list(map(_without_paper, results))
         results += [one | {"points": 0, "problem": MACHINE} for one in waiting]
         self.people = course.for_assignment(self.book, teams)
+        self.listed = ListedTeams({}, [])
+        if "teams" not in work.section:
+            self.listed = listed_teams(course, self.people, cast("list[Entry]", results), rules.history)
+        if self.listed.teams:
+            self.people = course.for_assignment(self.book, self.listed.teams)
+            self._inform("the class list's teams share their hand-ins; if everybody worked alone, write teams = {}.")
+        self.former = FormerTeams(self.export.last, self.people)
         self.comparison = self._comparison([column] * bool(filling or self.export.last) + [source.name], filling)
         excused |= self.comparison.excused
         self.people.has_teams = bool(teams) or "teams" in work.section
-        self.people.owners = self._owners([one["name"] for one in results])
+        self.people.owners = self.former.owners() | self._owners([one["name"] for one in results])
         rules = self._extended(replace(rules, names=(*rules.names, work.name)), decisions, len(work.sources) > 1)
         # A stored file must open, and does not say how old a rule is. So an unclear one holds marks and stops nothing.
         rules = replace(rules, expects_deadline=course.has_late_penalty, earlier_strikes=rules.strike)
@@ -307,7 +328,8 @@ class _Reports:
         self.doubts.append(Doubt("rule", (), detail))
 
     def _students(self, decision: Decision) -> list[int]:
-        rows = self.course.named(decision.section.texts("student"), decision.section)
+        names = decision.section.texts("student")
+        rows = [*self.course.named(names, decision.section), *self.former.teammates(names)]
         return rows + [row for name in decision.section.texts("team") for row in self.people.find([name], ["group"])]
 
     def _comparison(self, names: Sequence[str], filling: Filling | None) -> Comparison:
@@ -410,6 +432,8 @@ class _Reports:
         if not (most := self._most(next(iter(self.raw.values())))):
             raise self.section.error("these `exercises` are not worth any points; choose others")
         self._hold_outsiders()
+        if in_doubt := lacking_work(settled).intersection(self.listed.in_doubt):
+            settled.doubts.raise_doubt("team", in_doubt)
         if not self.is_exported:  # an export says this in the terms of its gradebook's rows
             settled.doubts.extend(self._on_names())
         raise_unassigned(settled, self.comparison.uploads.newest.unassigned)

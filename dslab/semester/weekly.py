@@ -25,6 +25,7 @@ from dslab.semester.rules import join_rules, not_in_file
 from dslab.semester.scores import settle_folder
 from dslab.semester.sources import Filling
 from dslab.semester.spending import outdated_work, spend_late_days
+from dslab.semester.teams import FormerTeams
 
 
 @dataclass
@@ -128,8 +129,10 @@ class SemesterColumn:
             del settled.hand_ins[waiting["name"]]
         settled.doubts.extend(self.course.doubts.values())
         settled.doubts.extend(outdated_work(self.plan, self.course, spending, export.folder))
+        teams = FormerTeams(export.last, settled.roster).to_store(settled)
         settled.move_to(book, places)
         self._record(export, settled)
+        export.semester["teams"] = teams
         return settled, read.comparison, rows
 
     def _record(self, export: Export, settled: Settled) -> None:

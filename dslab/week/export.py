@@ -12,13 +12,13 @@ from dslab.marks.gradebook_column import Book
 from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Held, mark_in
+from dslab.marks.manual_marks import marks_files_in
 from dslab.marks.platforms.roster import Roster, fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, csv_text, read_bytes, read_rows, text_in
 from dslab.marks.reports import read_results
 from dslab.marks.reports_folder import reports_folder
 from dslab.semester.people import Class, roster_in
 from dslab.semester.plan import Section
-from dslab.semester.rules import saved_marks
 from dslab.semester.weekly import SemesterColumn, Week, semester_of
 from dslab.week.trust import refuse_handed_in
 
@@ -28,7 +28,7 @@ _STUDENTS = "export/students.csv"  # takes the place of a gradebook
 
 def with_saved_marks(reports: Path, options: argparse.Namespace) -> list[Path]:
     """Return the files of marks in the reports, and those of --marks. Raises GradebookError if --drop names one."""
-    saved = saved_marks(reports)
+    saved = marks_files_in(reports)
     for path in saved:
         if any(rule in ("marks", path.name) or is_same(Path(rule), path) for rule in options.drop):
             raise GradebookError(

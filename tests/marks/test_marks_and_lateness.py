@@ -227,7 +227,7 @@ def test_the_last_attempt_counts_or_the_best_after_its_penalty(tmp_path):
     report(tmp_path, {early: 5, late: 6}, written=False)
     book = "Username,Grade\nanna,\n"
     found = [fill(tmp_path, *more, book=book) for more in ((), DUE, (*DUE, "--attempt", "best"))]
-    assert found == [["6"], ["4"], ["5"]]
+    assert found == [["6"], [""], ["5"]]  # the penalty would make the better attempt the worse one
     assert f"counts instead of this one: {early}" in (tmp_path / "students" / f"{late}.html").read_text("utf-8")
 
 

@@ -109,9 +109,9 @@ def test_settling_changes_none_of_the_results_that_it_is_given():
     assert results == before
 
 
-def test_a_teams_page_is_held_with_one_member_while_the_other_keeps_a_final_mark():
+def test_a_teams_page_is_not_held_with_one_member():
     settled = settle([hand_in("red", 7)], ROSTER, Rules())
     settled.doubts.raise_doubt("platform", [BEN])
-    assert mark_in(settled.entries["red"]) == Held(("platform",))
-    assert [(student["name"], mark_in(student)) for student in settled.apart] == [("cem", Final(7))]
+    assert mark_in(settled.entries["red"]) == Final(7)
+    assert [(student["name"], mark_in(student)) for student in settled.apart] == [("ben", Held(("platform",)))]
     assert settled.points == {CEM: 7}

@@ -183,15 +183,7 @@ def test_a_late_attempt_that_is_no_better_spends_no_days():
     attempts = [timed("a", "anna", days) | {"name": f"anna-{days}"} for days in (0, 2)]
     reports("a", *attempts)
     assert days_left(fill(TOP + weekly("a", 'attempt = "best"')), "anna-0") == "3"
-    assert days_left(fill(TOP + weekly("a")), "anna-2") == "1"
-
-
-def test_grading_alone_holds_a_late_mark_because_it_does_not_know_the_budget():
-    grade("a", anna=2, ben=0)
-    fill(TOP + weekly("a"))
-    with reports_folder(Path("a"), None) as out:
-        entries = as_exported(out, "sheet", read_results(Path("a"))[1], [], export_follows=True)[1]
-    assert [mark_in(entries[name]) for name in ("anna", "ben")] == [Held(("replayed",)), Final(10)]
+    assert totals(TOP + weekly("a"))[0] is None
 
 
 @pytest.mark.parametrize(

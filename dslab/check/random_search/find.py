@@ -86,8 +86,15 @@ def find_failure(
     _refuse_misread(users_requests, system)
     judge = Judge(_with_promises(system, offer) if offer else system)
     found = _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
-    _refuse_misread(users_requests, system)  # only now has a function shown its commands
-    asked = [*(users_requests if runs else ()), *(act for case in cases for act in case.schedule)]
+    return _with_commands_checked(found, system, users_requests, cases)
+
+
+def _with_commands_checked(
+    found: SearchResult, system: System, requests: Sequence[Any], cases: Sequence[Case]
+) -> SearchResult:
+    """A workload that is a function has shown its commands only once the search is over."""
+    _refuse_misread(requests, system)
+    asked = [*requests, *(action for case in cases for action in case.schedule)]
     return _with_misreading(found, warn_of_commands(asked, system))
 
 

@@ -130,11 +130,18 @@ KINDS: dict[str, Kind] = {
         can_confirm=True,
         ends_with_zero=True,
     ),
+    "team": Kind(
+        HOLD,
+        "It is not clear yet whether your team handed this in for you.",
+        "a teammate has a hand-in, but in other teams the members handed in separately; name the class list under "
+        "`teams`, or write teams = {} if everybody worked alone",
+        can_confirm=True,
+    ),
     "paper": Kind(
         HOLD,
         "None of your answers have been entered yet.",
         "there is no notebook, and answers on paper may still be unmarked; enter their marks, mark them as absent, "
-        "or, for a resit, list its `students`",
+        "write paper = false if nobody wrote on paper or, for a resit, list its `students`",
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -248,6 +255,12 @@ KINDS: dict[str, Kind] = {
         HOLD,
         _LATENESS,
         "the platform disagrees about lateness, or its time is unclear; correct `due`, or grant an extension",
+        can_confirm=True,
+    ),
+    "extensions": Kind(
+        HOLD,
+        _LATENESS,
+        "the hand-in would be less late if its extensions added up; replace them with one",
         can_confirm=True,
     ),
     "canvas-late": Kind(

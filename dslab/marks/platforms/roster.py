@@ -267,6 +267,10 @@ class Roster:
         texts = [next(filter(None, known[way]), "") for way in ("id", "login", "mail", "name", "participant")]
         return [" ".join(text.split()).lstrip("#") for text in texts]
 
+    def team(self, row: int) -> str:
+        """What a row has in the column of teams or groups; "" if there is none."""
+        return next(filter(None, self._known[row]["group"]), "")
+
     def find(self, names: Iterable[str], ways: Sequence[str] = WAYS) -> list[int]:
         """The rows of the first name that any row has."""
         for name in names:

@@ -111,6 +111,9 @@ def _reasons_against(
     if better:
         points = points_text(max(other["points"] for other in better))
         yield f"the last attempt counts, but it earns nothing, whereas an earlier one has {points} points"
+    if unimproved := [other for other in others if _loses_by_lateness(chosen, other)]:
+        points = points_text(max(other["points"] for other in unimproved))
+        yield f"the last attempt counts, but because it is late, it gains nothing over an earlier one's {points} points"
     if "exam" in chosen and any(other["points"] != chosen["points"] for other in together):
         yield "one attempt has several exams with different answers, so the best of them may be a guess"
     for rival in rivals:
@@ -118,6 +121,15 @@ def _reasons_against(
         open_points = sum(check["max_points"] for check in rival.get("checks", ()) if check["id"] in waiting)
         if rival["points"] + open_points > chosen["points"] and not unmarked(chosen):
             yield f"{visible(rival['name'], 120)} may be the best hand-in once its written answers are marked"
+
+
+def _loses_by_lateness(last: Entry, earlier: Entry) -> bool:
+    """Tell whether an attempt is no worse than an earlier one, but costs points or late days and brings none."""
+    late, late_before = last.get("late", {}), earlier.get("late", {})
+    spends_more = late.get("spent", 0) > late_before.get("spent", 0)
+    is_as_good = last["points"] + late.get("penalty", 0) >= earlier["points"]
+    has_lost = last["points"] < earlier["points"] or (last["points"] == earlier["points"] and spends_more)
+    return is_as_good and has_lost
 
 
 def _earns_nothing(last: Entry, earlier: Entry) -> bool:

@@ -79,7 +79,11 @@ def _extension_doubts(lateness: Lateness, deadline: Deadline, matching: Matching
         return bool(deadline.days_late(time)) if time else matching.origins[name].late
 
     for kind, whom, detail in lateness.table_doubts:
-        yield _about(kind, (name for target in whom for name in target.hand_ins if needs_extension(name)), detail)
+        names = [name for target in whom for name in target.hand_ins if needs_extension(name)]
+        if kind != "extensions":
+            yield _about(kind, names, detail)
+        elif still_late := [name for name in names if lateness.days[name]]:
+            yield _about(kind, still_late, detail)
     for name in lateness.unclear:
         detail = (
             f"{matching.called(name)}: Moodle has an extension or an override without a clear date, so no late penalty "

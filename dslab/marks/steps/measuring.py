@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from dslab.marks.lateness import Deadline, extended
-from dslab.marks.platforms.lists import TableDoubt
+from dslab.marks.platforms.lists import TableDoubt, Target
 from dslab.marks.results import Entry
 from dslab.marks.steps.log import Log
 from dslab.marks.steps.matching import Matching
@@ -50,6 +50,9 @@ def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: R
     granted = _granted_in_moodle(matching, rules.granted)
     for name in hand_ins:
         if (until := granted.get(name)) and deadline.days_after(until, own.get(name, deadline.due)):
+            if name in own:
+                detail = f"{matching.called(name)}: the extension in Moodle is later than yours, so only that counts."
+                table_doubts.append(TableDoubt("extensions", (Target((name,)),), detail))
             own[name] = until
             log.lines.append(f"{matching.called(name)}: due {until:%Y-%m-%d %H:%M}, as granted in Moodle")
     times = _times(hand_ins, matching, rules.times)

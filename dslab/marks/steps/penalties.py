@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dslab.marks.lateness import with_penalty
 from dslab.marks.overrides import sum_text
 from dslab.marks.results import Entry
+from dslab.marks.steps.attempts import is_blank
 from dslab.marks.steps.log import Log
 from dslab.marks.steps.matching import Matching
 from dslab.marks.steps.measuring import Lateness
@@ -36,7 +37,8 @@ def penalised(
 
     It is free for as many days as each of the students in `rows` has late days.
     """
-    days = lateness.days.get(hand_in["name"], 0)
+    is_empty = is_blank(hand_in) and not hand_in["points"]  # it gains nothing by being late, so it spends no days
+    days = 0 if is_empty else lateness.days.get(hand_in["name"], 0)
     if days and hand_in["name"] not in lateness.times:
         hand_in = hand_in | {"marked_late": True}
     late = with_penalty(hand_in, days, percent, min((lateness.late_days.get(row, 0) for row in rows), default=0))

@@ -5,6 +5,7 @@ import { byId, focusAnswer } from "./dom.js";
 import { connectFind } from "./find_dialog.js";
 import { connectKeyboard } from "./keyboard.js";
 import { Ledger } from "./ledger.js";
+import { loadMarksFile } from "./marks_file.js";
 import { connectRemarks } from "./remarks.js";
 import { Sitting } from "./sitting.js";
 import { Store } from "./store.js";
@@ -39,7 +40,12 @@ function connectButtons(sitting) {
   addEventListener("click", clicked);
 }
 
-function main() {
+/** Shows the marks that count already. `week` names any file that is damaged. @param {Ledger} ledger */
+async function loadCountedMarks(ledger) {
+  for (const text of ledger.data.saved) await loadMarksFile(ledger, new File([text], "")).catch(() => null);
+}
+
+async function main() {
   const data = JSON.parse(byId("data").textContent);
   if (!data.answers.length) {
     byId("nothing").hidden = false;
@@ -47,6 +53,7 @@ function main() {
     return;
   }
   const store = new Store(data.key);
+  await loadCountedMarks(new Ledger(data, store));
   const sitting = new Sitting(new Ledger(data, store), batched(() => draw(sitting)));
   connectButtons(sitting);
   connectStrayText(sitting);

@@ -10,7 +10,7 @@
  *   dossier?: Dossier, sketched?: string, automatic?: number, group?: string, failures?: Failure[],
  *   run?: Replay}} Answer `blank` says why there may be no text, and `sketched` is the pictures' fingerprint.
  *   Failed code has the `automatic` points of its checks, and its `group` describes the failure.
- * @typedef {{assignment: string, key: string, questions: Question[], answers: Answer[]}} PageData
+ * @typedef {{assignment: string, key: string, questions: Question[], answers: Answer[], saved: string[]}} PageData
  * @typedef {{scheme: string, rows: number[], other: number, remark: string, done: boolean, at?: number,
  *   settles?: Record<string, number>, first?: Mark | null, sketched?: string}} Mark `rows` has the earned share of each row, from 0 to 1,
  *   and `first` the marker's own mark from before settling.
