@@ -305,7 +305,7 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
         _flag_shared(hand_ins)
         files = file_names([one["name"] for one in hand_ins], reports.path)
         check_reports(reports, files, "questions.csv", "parts.csv", "appeals/{}.html", "finished/{}.json")
-        reports.write("questions.csv", items_csv(hand_ins))  # an earlier export renews it with its marks
+        reports.write("questions.csv", items_csv(hand_ins))  # an export renews it with its marks
         reports.write("parts.csv", parts_csv(hand_ins))
         write_reports(marking.assignment, results(reports), reports, isolation="not needed: no code runs",
                       hand_ins=hand_ins, schemes=marking.schemes, export_follows=bool(download))

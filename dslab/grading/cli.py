@@ -265,7 +265,7 @@ def _advise_newer_python(graded: Graded, arguments: Sequence[str]) -> None:
         print("Some answers can only be graded with a newer Python; integrity.csv lists them. Install Python "
               f"{version}, delete .venv in the course folder, and run:\n"
               f"    python{version} -m dslab {shlex.join(arguments)}\n"
-              "Alternatively, enter their points by hand with `gradebook --marks`.")
+              "Alternatively, enter their points in decisions.csv.")
 
 
 def progress_bar(total: int, done: str = "graded") -> tqdm[Any]:

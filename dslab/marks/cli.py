@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import argparse
-import os
-import re
 import sys
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from datetime import datetime
 from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, cast
@@ -26,12 +23,10 @@ from dslab.marks.holds.class_holds import raise_unassigned
 from dslab.marks.holds.doubt_list import as_lines
 from dslab.marks.holds.value import Final, mark_in
 from dslab.marks.journal import FOLDER, kept_result
-from dslab.marks.lateness import duration_of
 from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS
-from dslab.marks.platforms.headings import WORDS, key
+from dslab.marks.platforms.headings import WORDS
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, Record, read_bytes, rows_in, text_in
-from dslab.marks.platforms.times import ZONE_HINT, read_deadline, time_text, zone_named
 from dslab.marks.reports import grades_table, read_results, write_for_students
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry, Result, result_for
@@ -48,6 +43,8 @@ FIRST, LAST = (tuple(WORDS[kind].split(", ")) for kind in ("first", "last"))
 _DOWNLOAD_AGAIN = ("If anyone has entered marks since you downloaded the table, download it again and rerun this "
                    "command first.")
 NO_UPLOAD = "nothing to upload yet, because the platform's column has a different maximum"
+WHERE_RULES_ARE = ("Deadlines, penalties and all other rules come from the semester file. The markers' files count "
+                   "while they lie in the reports folder.")
 
 Data = dict[str, Any]
 
@@ -70,7 +67,7 @@ class Semester(Protocol):
     work: str  # the name of the work that counts this folder
 
     def join(self, export: Export) -> None:
-        """Sets `export.rules` to the file's and `export.flags`."""
+        """Sets `export.rules`."""
 
     def settle(self, export: Export, column: str, download: Download) -> tuple[Settled, Comparison, dict[int, int]]:
         """Returns the points that count, in the rows of a gradebook; their comparison; and its row for each."""
@@ -111,10 +108,8 @@ def _kept(out: Output, files: dict[str, str], one: Entry) -> Result | None:
 
 
 def hold_unexported(reports: Path) -> None:
-    """Holds all marks in reports whose first export was refused, because they lack its penalties and adjustments."""
+    """Holds all marks in reports whose export was refused, because they lack its penalties and adjustments."""
     with reports_folder(reports, None) as out:
-        if Export(out.path, afresh=True).last:
-            return
         assignment, hand_ins, waiting = read_results(out.path)
         held = [cast("Entry", one | {"held": ("replayed",)}) for one in hand_ins]
         files = file_names([one["name"] for one in held], out.path)
@@ -152,47 +147,11 @@ def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
     return write_for_students(assignment, results, out, hand_ins, apart, unsent)
 
 
-def _time(text: str) -> datetime:
-    try:
-        time, doubt, _ = read_deadline(text)
-    except ValueError as error:
-        raise argparse.ArgumentTypeError(f"{text!r} is not a recognised date and time: {error}") from None
-    if doubt:
-        raise argparse.ArgumentTypeError(f"{text!r} {doubt}")
-    return time
-
-
-def _zone(text: str) -> str:
-    if (zone := zone_named(text)) is None:
-        raise argparse.ArgumentTypeError(f"{text!r} {ZONE_HINT}")
-    return zone.key
-
-
-def _percent(text: str) -> float:
-    if not re.fullmatch(r"\d+(\.\d+)?%?", text) or float(text.rstrip("%")) > 100:
-        raise argparse.ArgumentTypeError(f"{text!r} is not a number from 0 to 100")
-    return float(text.rstrip("%"))
-
-
-def _minutes(text: str) -> float:
-    if (span := duration_of(text, "minutes")) is None:
-        raise argparse.ArgumentTypeError(f"{text!r} is not a duration; write a number of minutes, such as 15, or "
-                                         'include the unit, as in "2 hours"')
-    return span.total_seconds() / 60
-
-
-SAVED_RULES = (
-    "Rules that you pass as flags, such as --due, are saved with the reports, so later runs need only those that have "
-    "changed. If the semester file has the same rule, the file wins. Tables and struck-out questions add to the "
-    "earlier ones until you --drop them. A table is saved as a copy, so pass it again after you edit it."
-)
-
-
-def _parser(files_per_option: int | str = "+") -> Parser:
+def _parser() -> Parser:
     parser = Parser(
         prog="python -m dslab gradebook",
         description="Enter the points for graded hand-ins into a gradebook exported from a learning platform.",
-        epilog=SAVED_RULES,
+        epilog=WHERE_RULES_ARE,
     )
     parser.add_argument("reports", type=Path, metavar="REPORTS_FOLDER", help="the folder written by grade --out")
     parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv",
@@ -202,92 +161,26 @@ def _parser(files_per_option: int | str = "+") -> Parser:
                         help="the column for the points, without any number that the platform appends to its name")
     parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv",
                         help="where to write the filled gradebook")
-    add_rule_options(parser, files_per_option)
-    parser.set_defaults(semester=None, is_weekly=False, notes=())
+    parser.set_defaults(semester=None, notes=())
     return parser
 
 
-def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
-    """Adds the options for marks, attempts, lateness and struck-out questions."""
-    parser.add_argument("--marks", type=Path, action="extend", nargs=files_per_option, default=[], metavar="MARKS.csv",
-                        help='files of saved marks, or tables of students with a "bonus", "deduction" or "new total"')
-    parser.add_argument("--attempt", choices=("last", "best"), help="which attempt counts: last (default) or best")
-    parser.add_argument("--due", type=_time, metavar="TIME", help='the deadline, such as "2026-03-31 23:59"')
-    parser.add_argument("--time-zone", type=_zone, metavar="ZONE",
-                        help="the zone for times that do not specify one, such as America/New_York")
-    parser.add_argument("--late-penalty", type=_percent, metavar="PERCENT",
-                        help="percentage of the maximum deducted per day or part of a day")
-    parser.add_argument("--grace", type=_minutes, metavar="MINUTES", help="grace period added to every deadline")
-    parser.add_argument("--extensions", type=Path, action="extend", nargs=files_per_option, default=[],
-                        metavar="FILE.csv", help='tables of students with an "until" time or "extra days"')
-    parser.add_argument("--rows-for", metavar="NAME", help="this assignment's name in the \"assignment\" column of "
-                                                           "your tables")
-    parser.add_argument("--strike", action="append", default=[], metavar="QUESTION",
-                        help="strike out a question (3), a part (3b), a template, one part of a template (TEMPLATE:b, "
-                             "as in parts.csv), or a check; can be repeated")
-    parser.add_argument("--struck", choices=("full", "average"),
-                        help="what a struck-out question earns: `full` points (default), or with `average` the "
-                             "percentage that the student earned on the other questions")
-    parser.add_argument("--drop", action="append", default=[], metavar="RULE",
-                        help="remove a saved rule: name a table or a struck-out question, or use one of the keywords "
-                             "`marks`, `extensions`, `strike`, `grace`, `due` and `all`")
-
-
-def read_options(arguments: Sequence[str]) -> argparse.Namespace:
-    """Reads the command line. One file to an option is tried first, so that the folder may follow `--marks FILE`."""
-    options, left_over = _parser(files_per_option=1).parse_known_args(arguments)
-    if left_over:
-        options = _parser().parse_args(arguments)
-    for paths in (options.marks, options.extensions):
-        paths[:] = [file for path in paths for file in _matching_files(path)]
-    return options
-
-
-def _matching_files(path: Path) -> list[Path]:
-    """Expands marks/*.json, which the shells of Windows pass on as it is."""
-    if "*" not in path.name or os.path.lexists(path):
-        return [path]
-    return sorted(path.parent.glob(re.sub(r"\*+", "*", path.name))) or [path]
-
-
 def prepare_export(options: argparse.Namespace) -> Export:
-    """Reads the rules and their tables, and writes nothing. The command line goes before what was kept."""
-    export = Export(options.reports, afresh="all" in options.drop)
-    export.is_weekly |= options.is_weekly
+    """Reads the rules and their tables, and writes nothing."""
+    export = Export(options.reports)
+    export.finds_marks = True
     export.doubts += options.notes
     if options.semester:
-        export.rules = export.flags
-    for what in options.drop:
-        try:
-            export.drop(what)
-        except GradebookError as error:
-            hint = ". If the rule comes from the semester file, delete it there" if options.semester else ""
-            raise GradebookError(f"{error}{hint}") from None
-    rules = export.rules
-    given = {"due": options.due and time_text(options.due), "late_penalty": options.late_penalty,
-             "grace_minutes": options.grace, "attempt": options.attempt, "struck": options.struck,
-             "rows_for": options.rows_for, "time_zone": options.time_zone}
-    for name, value in given.items():
-        if value is not None:
-            setattr(rules, name, value)
-    if rules.due and rules.late_penalty is None:
-        rules.late_penalty = 0
-    rules.strike = list({key(one): one for one in (*rules.strike, *options.strike)}.values())
-    for tables, paths in ((rules.marks, options.marks), (rules.extensions, options.extensions)):
-        for path in paths:
-            export.give(tables, path)
-    if options.semester:
         options.semester.join(export)
-    if not export.rules.due and (options.late_penalty is not None or options.grace is not None or options.extensions):
-        raise GradebookError("--late-penalty, --grace and --extensions require a deadline: pass --due TIME")
+    else:
+        export.start_rules()
+        export.doubts += export.on_remembered(export.flags, Path.cwd())
     return export
 
 
 def _account(export: Export, settled: Settled, results: Sequence[Data], changes: list[str] | None) -> list[str]:
     """Returns lines on the rules, on how the tables were read, and on whose points have changed."""
     lines = [f"applying the rules and decisions in {export.semester['semester']}"] if export.semester else []
-    if rules := (export.flags if export.semester else export.rules).options():
-        lines.append(f"rules, saved in {export.folder / FILE}: {rules}")
     lines += [line for line in settled.lines if line not in settled.routine]
     if settled.routine:
         written, left = sum(map(count_unmarked, results)), sum(map(count_unmarked, settled.hand_ins.values()))
@@ -367,7 +260,7 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
 
 def run(options: argparse.Namespace) -> Exported:
     """Fills a gradebook, and prints nothing. Raises GradebookError or OutputError."""
-    inputs = [options.reports / "results.json", options.gradebook, *options.marks, *options.extensions]
+    inputs = [options.reports / "results.json", options.gradebook]
     if not inputs[0].is_file():
         raise GradebookError(f"{inputs[0]}: there is no such file; pass the reports folder")
     with reports_folder(options.reports, None, inputs=inputs) as out:
@@ -380,18 +273,18 @@ def main(argv: Sequence[str] | None = None, complete: Callable[[argparse.Namespa
     Args:
         complete: adds to the options what the command line does not name, such as the folder's `Semester`.
     """
-    options = read_options(sys.argv[1:] if argv is None else argv)
+    options = _parser().parse_args(sys.argv[1:] if argv is None else argv)
     try:
         if complete:
             complete(options)
         upload, archives, page, settled, _, lines, caution = run(options)
-        assignment, _, waiting = read_results(options.reports)
+        waiting = read_results(options.reports)[2]
     except (GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2
     overview = Overview(options.reports, list(settled.entries.values()), waiting, settled)
     print(*filter(None, [caution, *overview.without_held(lines)]), sep="\n", flush=True)
-    for line in as_lines(overview.reasons, overview.new_file(assignment)):
+    for line in as_lines(overview.reasons):
         print(line, file=sys.stderr)
     if page:
         print(f"report: {page}")

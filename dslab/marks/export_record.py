@@ -1,6 +1,6 @@
 """What an export leaves with the reports: its rules, copies of its tables, and the points of each student.
 
-Lecturers' scripts read export.json. It has the `rules` and `flags` that were used, the work's `max_points`, the SHA-256
+Lecturers' scripts read export.json. It has the `rules` that were used, the work's `max_points`, the SHA-256
 hash of results.json, and in `filled` the path of the filled gradebook, relative to the reports. Each of its `students`
 has `id`, `login`, `mail`, `name`, `points` (null unless the mark is final), `excused`, `held` (the reasons), `hand_in`,
 `days_late`, `late_penalty`, `remarks` and `unmarked` (the questions that still need marking by hand).
@@ -14,44 +14,40 @@ import os
 import re
 import sys
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from copy import deepcopy
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timedelta
 from fnmatch import fnmatch
+from operator import itemgetter
 from pathlib import Path
 from typing import Any
 from zoneinfo import ZoneInfo
 
 from dslab.common.outputs import Output
-from dslab.marks.after_marking import write_after_marking
-from dslab.marks.gradebook_column import filled
 from dslab.marks.gradebook_rows import Rules, Settled, settle
-from dslab.marks.holds.doubt_kinds import FLAGS, KINDS
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Excused, Final, Held
 from dslab.marks.identity.history import History
 from dslab.marks.lateness import Deadline
-from dslab.marks.manual_marks import is_begun
+from dslab.marks.manual_marks import is_begun, marks_files_in
 from dslab.marks.overrides import grounds
 from dslab.marks.platforms.headings import cell_of, key, number_of
 from dslab.marks.platforms.origins import origins
-from dslab.marks.platforms.tables import GradebookError, Rows, read_bytes, read_rows, rows_in, text_in
+from dslab.marks.platforms.tables import GradebookError, Rows, read_bytes, read_rows, rows_in
 from dslab.marks.platforms.times import time_of
 from dslab.marks.results import Entry, unmarked
 from dslab.marks.text import points_text, some, visible
 from dslab.marks.time_zones import CourseZone
 from dslab.marks.uploads.old_records import upgraded_export
+from dslab.marks.uploads.questions import in_toml
 
 Data = dict[str, Any]
 FILE, COPIES = "export.json", "export"
-OWN_DEADLINES = "export/semester-extensions.csv"  # what came of the semester file's extensions, for a later `grade`
+_OWN_DEADLINES = "export/semester-extensions.csv"  # a table that earlier editions made from the semester file
 SCHEMA = 1
 _KNOWN_BY = ("login", "mail", "id", "name")
-# The holds that grading can end. Every other one lasts until the next export.
-_ENDED_BY_GRADING = {"machine", "python", "typed", "paper", "sheet", "short", "problem", "unjudged", "unread", "strike",
-                     "attempt", "whose", "download", "flag", *FLAGS.values()}
 
 
 @dataclass
@@ -79,18 +75,21 @@ class Kept:
         return Deadline(due, self.late_penalty or 0, extensions, timedelta(minutes=self.grace_minutes),
                         CourseZone(zone or guess, is_guess=not zone))
 
-    def options(self) -> str:
-        """The rules in the words of the command line."""
-        words = [f'--due "{self.due}"'] if self.due else []
-        if self.due or self.late_penalty:
-            words.append(f"--late-penalty {self.late_penalty or 0:g}")
-        words += [f"--time-zone {self.time_zone}"] * bool(self.time_zone)
-        words += [f"--grace {self.grace_minutes:g}"] * bool(self.grace_minutes)
-        words += ["--attempt best"] * (self.attempt == "best") + [f"--strike {one}" for one in self.strike]
-        words += ["--struck average"] * (self.struck == "average")
-        words += [f'--rows-for "{self.rows_for}"'] * bool(self.rows_for)
-        words += [f"--marks {one['name']}" for one in self.marks]
-        return visible(" ".join([*words, *(f"--extensions {one['name']}" for one in self.extensions)]))
+    def lines(self, path_of: Callable[[dict[str, str]], str] = itemgetter("name")) -> list[str]:
+        """The rules as lines of the semester file."""
+        lines = []
+        if self.due:
+            lines += [f"due = {in_toml(self.due)}", f"late_penalty = {self.late_penalty or 0:g}"]
+        if self.grace_minutes:
+            lines.append(f"grace = {self.grace_minutes:g}")
+        for name in ("attempt", "struck", "rows_for", "time_zone"):
+            if getattr(self, name) != getattr(Kept, name):
+                lines.append(f"{name} = {in_toml(getattr(self, name))}")
+        lists = {"strike": self.strike, "marks": map(path_of, self.marks), "extensions": map(path_of, self.extensions)}
+        for name, values in lists.items():
+            if listed := ", ".join(map(in_toml, values)):
+                lines.append(f"{name} = [{listed}]")
+        return lines
 
 
 class Export:
@@ -99,9 +98,9 @@ class Export:
     Attributes:
         last: export.json; empty if there is none.
         rules: all that count.
-        flags: those that were given by flag. Beside a semester file, only these carry over to the next export.
+        flags: those that an earlier edition was given by flag. Only these carry over to the next export.
         semester: what the next export.json says about that file; empty without one.
-        is_weekly: `week` looks after this folder, so new files of marks and new rows in its tables count at once.
+        finds_marks: the markers' files in the folder count. Earlier editions could export with only the named ones.
         doubts: those that were found before the class was known.
 
     Raises:
@@ -126,8 +125,8 @@ class Export:
             self.rules, self.flags = Kept(), Kept()
             if not afresh:
                 raise GradebookError(f"{folder / FILE}: the file is damaged or from a newer version; restore your "
-                                     "backup, or pass all the rules again with --drop all") from None
-        self.is_weekly = bool(self.last.get("weekly"))
+                                     "backup, or delete the file") from None
+        self.finds_marks = bool(self.last.get("weekly", True))
 
     def _load(self) -> None:
         last = upgraded_export(json.loads((self.folder / FILE).read_text("utf-8")))
@@ -135,13 +134,13 @@ class Export:
         if not self.rules.due:
             self.rules.late_penalty = None
         self.flags = Kept(**last["flags"]) if "flags" in last else deepcopy(self.rules)
-        self.flags.extensions = [table for table in self.flags.extensions if table["source"] != OWN_DEADLINES]
+        self.flags.extensions = [table for table in self.flags.extensions if table["source"] != _OWN_DEADLINES]
         tables = [last["gradebook"], *self.rules.marks, *self.rules.extensions, *self.flags.marks,
                   *self.flags.extensions]
         texts = [one[part] for one in tables for part in ("name", "source", "copy")]
         texts += [one[part] for one in last["students"] for part in _KNOWN_BY]
-        texts += [self.flags.options(), last.get("semester", "")]
-        _ = "".join([last["column"], *self.rules.strike, *texts, self.rules.options(), *map(_shown, last["students"])])
+        texts += [*self.flags.lines(), *self.rules.lines(), last.get("semester", "")]
+        _ = "".join([last["column"], *self.rules.strike, *texts, *map(_shown, last["students"])])
         _ = self.rules.deadline(), self.flags.deadline()
         for time in filter(None, [*last["times"].values(), *last["granted"].values()]):
             datetime.fromisoformat(time)
@@ -155,9 +154,7 @@ class Export:
         return self.last.get("superseded") == fingerprint(worksheet)
 
     def _source(self, path: Path) -> str:
-        with suppress(ValueError):  # on another drive
-            return Path(os.path.relpath(path.resolve(), self.folder.resolve())).as_posix()
-        return path.resolve().as_posix()
+        return _relative(path, self.folder)
 
     def copy(self, path: Path, data: bytes) -> dict[str, str]:
         """A table as export.json names it."""
@@ -170,7 +167,7 @@ class Export:
             try:
                 self._rows[copy] = read_rows(self.folder / copy)
             except GradebookError as error:
-                raise GradebookError(f"{error}; pass {table['name']} again, or --drop it") from None
+                raise GradebookError(f"{error}; in the semester file, name {table['name']} again, or `drop` it") from None
         return self._rows[copy]
 
     def give(self, tables: list[dict[str, str]], path: Path) -> dict[str, str]:
@@ -189,11 +186,32 @@ class Export:
             tables.append(table | {"read": "strictly"})  # the tables of earlier versions lack this
             return tables[-1]
         if same[0]["copy"] != table["copy"]:
-            self.doubts.append(Doubt("newer-table", (), f"{table['name']} takes the place of the earlier "
-                                     f"{same[0]['name']}, a copy of which is kept in {self.folder / same[0]['copy']}."))
             table["read"] = "strictly"
         same[0].update(table)
         return same[0]
+
+    def start_rules(self) -> None:
+        """Sets `rules` to the remembered ones, with the files of marks that lie in the folder."""
+        self.rules = deepcopy(self.flags)
+        for path in marks_files_in(self.folder) if self.finds_marks else ():
+            table = self.give(self.rules.marks, path)
+            if "read" in table:  # an older one stays, to be read as it was then
+                self.flags.marks = [kept for kept in self.flags.marks if kept["source"] != table["source"]]
+
+    def on_remembered(self, rules: Kept, base: Path) -> list[Doubt]:
+        """Returns a note with the lines for a semester file in the folder `base`, if there are such rules."""
+        def path_of(table: dict[str, str]) -> str:
+            source, copy = self.folder / table["source"], self.folder / table["copy"]
+            return _relative(source if fingerprint(source) == fingerprint(copy) else copy, base)
+
+        found = {self._source(path) for path in marks_files_in(self.folder)} if self.finds_marks else set()
+        rest = replace(rules, marks=[table for table in rules.marks if table["source"] not in found])
+        if not (lines := rest.lines(path_of)):
+            return []
+        advice = ("these rules still apply, because an earlier edition saved them with the reports. Copy them below "
+                  "the work's `reports` line in the semester file (`time_zone` goes at the top), or cancel them "
+                  'there with a line such as drop = ["strike"]:')
+        return [Doubt("rule", (), "\n    ".join([advice, *lines]))]
 
     def _is_blank_sheet(self, table: dict[str, str]) -> bool:
         return _is_sheet(table) and not is_begun(read_rows(self.folder / table["source"]))
@@ -203,7 +221,7 @@ class Export:
 
         Earlier versions wrote a blank sheet in place of one that was moved away, so their tables are not "followed".
         """
-        if self.is_weekly and "followed" in table and table["copy"] not in self._new and self._is_blank_sheet(table):
+        if self.finds_marks and "followed" in table and table["copy"] not in self._new and self._is_blank_sheet(table):
             for rules in (self.rules, self.flags):
                 rules.marks = [kept for kept in rules.marks if kept != table]
             self.doubts.append(Doubt("rule", (), f"{table['name']} no longer contains any marks, so its earlier ones "
@@ -216,7 +234,7 @@ class Export:
             return
         if (data := read_bytes(source)) == read_bytes(self.folder / table["copy"]):
             return
-        if self.is_weekly and _has_all_rows(rows := rows_in(data, str(source)), self._read(table)):
+        if self.finds_marks and _has_all_rows(rows := rows_in(data, str(source)), self._read(table)):
             remembered = [kept for kept in (*self.flags.marks, *self.flags.extensions) if kept == table]
             for kept in (table, *remembered):
                 kept.update(self.copy(source, data))
@@ -224,16 +242,10 @@ class Export:
         elif self._is_blank_sheet(table) and is_begun(self._read(table)):
             self._edited.append((table, f"{table['name']} is blank, but had marks at the last export. Copy "
                                  f"{self.folder / table['copy']} over it before you continue marking, or discard them "
-                                 f"with --drop {table['name']}."))
+                                 f'with drop = ["{table["name"]}"] in the semester file.'))
         else:
-            self._edited.append((table, f"{table['name']} has changed since the last export; pass the table again to "
-                                 "use the changes."))
-
-    def unchanged(self, tables: Sequence[dict[str, str]]) -> list[Path]:
-        """The files outside the reports that still are what these tables' copies have."""
-        files = {self.folder / table["source"]: self.folder / table["copy"] for table in tables}
-        return [file for file, copy in files.items() if file.is_file() and fingerprint(file) == fingerprint(copy)
-                and not file.resolve().is_relative_to(self.folder.resolve())]
+            self._edited.append((table, f"{table['name']} has changed since the last export; name it in the semester "
+                                 "file to use the changes."))
 
     def _proven(self) -> set[str]:
         """The names of the tables of marks that have all their rows of the last export."""
@@ -258,10 +270,11 @@ class Export:
         named = [one for one in tables if self._source(Path(what)) in (one["source"], one["copy"])] or [
             one for one in tables if one["name"] == what]
         if len(named) > 1:
-            raise GradebookError(f"--drop {what}: several tables have this name; choose one of "
+            raise GradebookError(f"`drop` names {what}, but several tables have this name; choose one of "
                                  + some(str(self.folder / one["copy"]) for one in named))
         if not fields and not named and key(what) not in map(key, rules.strike):
-            raise GradebookError(f"--drop {what}: there is no such rule; saved rules: {rules.options() or 'none'}")
+            saved = "; ".join(rules.lines()) or "none"
+            raise GradebookError(f"`drop` names {what}, but there is no such rule; saved rules: {saved}")
         rules.strike = [one for one in rules.strike if key(one) != key(what)]
         rules.marks, rules.extensions = ([one for one in ones if one not in named]
                                          for ones in (rules.marks, rules.extensions))
@@ -325,7 +338,7 @@ class Export:
         for table, note in self._edited:
             results = results or json.loads((self.folder / "results.json").read_text("utf-8"))["hand_ins"]
             settled.doubts.raise_doubt("edited", self._affected(table, settled, results), note)
-        if self.last and self.rules.options() == Kept(**self.last["rules"]).options():  # so nothing has been restored
+        if self.last and self.rules.lines() == Kept(**self.last["rules"]).lines():  # so nothing has been restored
             for student in (student for student in self.last["students"] if "lost" in student["held"]):
                 rows = settled.roster.find(student[part] for part in _KNOWN_BY)
                 settled.doubts.raise_doubt("lost", _without_total(settled, rows))
@@ -358,25 +371,6 @@ class Export:
             edited = marks()
         return [row for row, mark in marks(self._read(table)).items() if mark != edited[row]]
 
-    def keep_holds(self, settled: Settled) -> None:
-        """Holds what a replay cannot know, because it reads neither the semester file nor the platform."""
-        now = dict(zip(settled.roster.students, _students(settled), strict=True))
-        is_narrowed = "semester" in self.last and self.last.get("max_points") != settled.most
-        for (row, student), last in zip(now.items(), self.last["students"], strict=False):
-            for kind in last["held"]:
-                if kind not in _ENDED_BY_GRADING:
-                    settled.doubts.raise_doubt(kind if kind in KINDS else "replayed", [row])
-            lacks_decision = ({*last.get("remarks", ())} - {*student["remarks"]}
-                              or (last.get("excused") and not student["excused"]))
-            lacks_hand_in = "semester" in self.last and last.get("hand_in") and not student["hand_in"]
-            lacks_late_days = self.last.get("has_late_days") and student["days_late"]
-            if lacks_decision or lacks_hand_in or lacks_late_days or (is_narrowed and student["hand_in"]):
-                settled.doubts.raise_doubt("replayed", [row])
-
-    def is_outdated(self, settled: Settled) -> bool:
-        """Whether the rows of the last export's gradebook would get other points now."""
-        return list(map(_shown, self.last.get("students", ()))) != list(map(_shown, _students(settled)))
-
     def save(self, out: Output, assignment: str, column: str, gradebook: dict[str, str], settled: Settled,
              filled_file: Path | None = None) -> None:
         """Writes the copies, and then export.json."""
@@ -389,11 +383,11 @@ class Export:
         for row, marks in self._grounds(settled).items():
             students[row]["grounds"] = marks
         if self.semester:
-            self.semester |= {"semester": self._source(self.semester["semester"]), "flags": asdict(self.flags)}
+            self.semester |= {"semester": self._source(self.semester["semester"])}
         out.write(FILE, json.dumps({
             "schema": SCHEMA, "assignment": assignment, "max_points": settled.most, "results_sha256": results,
             "column": column, "gradebook": gradebook, "rules": rules, "students": list(students.values()),
-            "weekly": self.is_weekly, **self.semester,
+            "weekly": self.finds_marks, "flags": asdict(self.flags), **self.semester,
             "filled": self._source(filled_file) if filled_file else "",
             "history": self.history.to_store(settled.hand_ins, settled.times),
             "times": {name: time.isoformat(" ") for name, time in settled.times.items()},
@@ -404,6 +398,12 @@ class Export:
 def fingerprint(path: Path) -> str:
     """Returns a text that changes with a file's content, or "" if there is no such file."""
     return hashlib.sha256(read_bytes(path)).hexdigest() if path.is_file() else ""
+
+
+def _relative(path: Path, base: Path) -> str:
+    with suppress(ValueError):  # on another drive
+        return Path(os.path.relpath(path.resolve(), base.resolve())).as_posix()
+    return path.resolve().as_posix()
 
 
 def _is_sheet(table: dict[str, str]) -> bool:
@@ -471,7 +471,7 @@ def unrecorded(folder: Path, hand_ins: Sequence[Entry]) -> dict[str, str]:
         return {}
     copy = folder / _copy_name("grades.csv", read_bytes(folder / "grades.csv"))
     return {name: f"{visible(called, 120)}: the new score differs from the {points_text(lost[key(called)])} in the "
-                  "earlier export, whose rules were not saved. Run gradebook again with all the original options. The "
+                  "earlier export, whose rules were not saved. Write those rules into the semester file. The "
                   f"earlier points are in {copy}."
             for name, called in student_ids(hand_ins).items() if key(called) in lost}
 
@@ -489,46 +489,17 @@ def _without_total(settled: Settled, rows: Sequence[int]) -> list[int]:
     return [row for row in rows if not (row in settled.counted and settled.counted[row].get("total_by_hand"))]
 
 
-def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry], waiting: Sequence[Data],
-                export_follows: bool) -> tuple[Settled | None, dict[str, Entry]]:
-    """Applies the rules of the last export to newly graded hand-ins. Unless an export follows, says how that went.
-
-    Returns:
-        The class, if there are rules that can be applied; and by name, the hand-ins as the reports show them.
-    """
+def until_exported(out: Output, hand_ins: Sequence[Entry], export_follows: bool) -> dict[str, Entry]:
+    """Returns newly graded hand-ins by name. Their marks are held if an earlier export has applied rules to them."""
     entries = {hand_in["name"]: hand_in for hand_in in hand_ins}
-    try:
-        if (export := Export(out.path)).last:
-            settled = _replayed(out, export, assignment, hand_ins, waiting, export_follows)
-            return settled, settled.entries
+    if (out.path / FILE).exists():
+        held = dict.fromkeys(entries, "replayed")
+        lines = [] if export_follows else ["The marks are held until you run `week` or `gradebook` again."]
+    else:
         if notes := unrecorded(out.path, hand_ins):
             data = read_bytes(out.path / "grades.csv")
             out.write(_copy_name("grades.csv", data), data)
         held, lines = dict.fromkeys(notes, "lost"), list(notes.values())
-    except GradebookError as error:
-        held = dict.fromkeys(entries, "replayed")
-        lines = [] if export_follows else [
-            "grades.csv, the students' pages and the feedback no longer include the marks and penalties from the "
-            f"last export ({error}). Run gradebook again before you upload."]
     for line in lines:
         print(line, file=sys.stderr)
-    return None, entries | {name: entries[name] | {"held": (kind,)} for name, kind in held.items()}
-
-
-def _replayed(out: Output, export: Export, assignment: str, hand_ins: Sequence[Entry], waiting: Sequence[Data],
-              is_quiet: bool) -> Settled:
-    book, column = export.last["gradebook"], export.last["column"]
-    text, _ = text_in(read_bytes(out.path / book["copy"]), book["name"])
-    _, settled = filled(text, hand_ins, column, export.to_apply(assignment, column), book["name"])
-    hold_waiting(settled, waiting)
-    export.raise_doubts(settled, hand_ins)
-    export.keep_holds(settled)
-    settled.doubts.extend(write_after_marking(out, assignment, settled))
-    if not is_quiet:
-        changes = export.changes(settled)
-        print("grades.csv, the students' pages and the feedback still follow the rules of the last export: "
-              f"{export.rules.options() or 'it had none'}", *changes,
-              *["Run gradebook again, with a new export from the platform, before you upload."] * bool(changes),
-              *(doubt.detail for doubt in settled.doubts if doubt.kind in ("zone", "output") and doubt.detail),
-              sep="\n", file=sys.stderr)
-    return settled
+    return entries | {name: entries[name] | {"held": (kind,)} for name, kind in held.items()}

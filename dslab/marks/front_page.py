@@ -18,7 +18,7 @@ from dslab.marks.export_record import COPIES, Export, student_ids
 from dslab.marks.file_names import file_names
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.class_holds import is_placeholder
-from dslab.marks.holds.doubt_list import STYLE, Reason, minimal_file, reasons_of, resemblances, without_held_sums
+from dslab.marks.holds.doubt_list import STYLE, Reason, reasons_of, resemblances, without_held_sums
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Excused, Final, Held, Outcome, mark_in
 from dslab.marks.identity.display_names import DisplayNames
@@ -223,10 +223,6 @@ class Overview:
             if "problem" in row and "on_paper" not in row and row.get("reasons", ())[:1] == (reason.kind,)
         ]
 
-    def new_file(self, assignment: str) -> str:
-        """Returns a semester file for the confirmations, if the folder has none."""
-        return minimal_file(Export(self.folder, afresh=True), assignment, self.reasons)
-
     def without_held(self, lines: Sequence[str]) -> list[str]:
         """Returns the lines without the sums of held marks, whichever name they use for a student."""
         held = [row for row in self.rows if row["state"] == "held"]
@@ -269,14 +265,12 @@ def write_front_page(
         missing_isolation=_missing_isolation(folder),
         has_class_list=settled is not None,
         reasons=overview.reasons,
-        new_file=overview.new_file(assignment),
         changes=overview.changes,
         details=list(map(overview.names.in_message, overview.without_held(details))),
-        by_flag=export.flags.options(),
         has_semester="semester" in export.last,
         work=json.dumps(work or assignment, ensure_ascii=False),
         rules=export.rules,
-        is_outdated=export.is_outdated(settled) if settled else any(f"{COPIES}/" in name for name in out.record.files),
+        is_outdated=not settled and any(f"{COPIES}/" in name for name in out.record.files),
         filled=filled if is_for_upload else "",
         files={name for name in out.record.files if "/" not in name and (folder / name).is_file()},
         platforms=PLATFORMS,

@@ -125,7 +125,7 @@ class Book:
         """Sentences on columns of extensions or excuses that somebody has added to the gradebook."""
         headings, options = self.rows[self.heading], {"until": "extensions", "days": "extensions", "excused": "marks"}
         return [_on_column(f"the gradebook's column {column_name(headings, at)} does not affect any mark; if it "
-                           f"should, put it in a table passed with --{options[kind]}.")
+                           f"should, put it in a table, and name that under `{options[kind]}`.")
                 for at, kind in enumerate(map(kind_of, headings))
                 if kind in options and any(cell_of(self.rows[row], at) for row in self.roster.students)]
 

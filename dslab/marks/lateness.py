@@ -140,7 +140,7 @@ def _time_in(table: Listing, row: int, deadline: Deadline) -> datetime | None:
         raise GradebookError(f"{table.where(row)}: this could mean {time:%Y-%m-%d %H:%M} or {later:%Y-%m-%d %H:%M}; "
                              "keep one")
     if zone.timestamp(time) < due.timestamp():
-        raise GradebookError(f"{table.where(row)}: the time is before --due; write a later one")
+        raise GradebookError(f"{table.where(row)}: the time is before `due`; write a later one")
     return time
 
 

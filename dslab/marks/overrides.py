@@ -218,7 +218,7 @@ class Ledger:
             if place != table and "excused" not in (mark.kind, other.kind):
                 if same and (checks or not any(sets)):
                     raise GradebookError(f"{mark.where}: the same mark also appears in another file (see "
-                                         f"{other.where}); if this file replaces that one, add --drop {other.table}"
+                                         f"{other.where}); if this file replaces that one, remove {other.table}"
                                          + ("" if any(sets) else ", and if both count, give each a different remark"))
                 if all(sets) and (checks or not (same or {mark.table, other.table} <= self._in_order)):
                     raise GradebookError(f"{mark.where}: there is another mark for this in {other.where}; change it "

@@ -92,8 +92,7 @@ def _reports(work: dict[str, Any]) -> list[str]:
         lines += ["", "[[work.part]]", f'reports = "reports/{name}"']
         if exercises := work["only"].get(name):
             lines.append(_commented(f"exercises = {_toml(exercises)}", "the rest of this notebook does not count"))
-    marks = f'# marks = "reports/{work["notebooks"][-1]}/by-hand.csv"'
-    return [*lines, _commented(marks, "written pages, unless already passed to `gradebook`")]
+    return lines
 
 
 def _commented(line: str, comment: str) -> str:

@@ -36,14 +36,7 @@ def told_at(section: Section) -> Iterator[None]:
     except GradebookError as error:
         if str(error).startswith(section.where):
             raise
-        raise section.error(in_our_words(str(error))) from None
-
-
-def in_our_words(text: str) -> str:
-    """A message of `gradebook`, with keys in place of its options."""
-    for name in ("strike", "due", "rows-for", "drop", "extensions", "time-zone"):
-        text = text.replace(f"--{name}", f"`{name.replace('-', '_')}`")
-    return text.replace("pass the table again", "name the table in the file")
+        raise section.error(str(error)) from None
 
 
 def roster_in(rows: Rows) -> Roster | None:

@@ -1,4 +1,4 @@
-"""Joins the rules that semester.toml has for a folder of reports with those that were given by flag.
+"""Joins the rules that semester.toml has for a folder of reports with those that an earlier edition saved there.
 
 The file's rules are read afresh and never remembered, so one that is deleted there is gone.
 """
@@ -9,7 +9,6 @@ from copy import deepcopy
 
 from dslab.marks.export_record import Export, Kept
 from dslab.marks.holds.doubts import Doubt
-from dslab.marks.manual_marks import marks_files_in
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.times import time_text
 from dslab.marks.text import points_text
@@ -37,12 +36,11 @@ def _shown(value: object) -> str:
 def join_rules(source: Source, export: Export) -> list[Doubt]:
     """Set `export.rules`, and return information. The file's values win; tables and struck-out questions add up."""
     section, doubts = source.section, []
-    export.rules = rules = deepcopy(export.flags)
-    if export.is_weekly:
-        for path in marks_files_in(export.folder):
-            export.give(rules.marks, path)
+    export.start_rules()
+    rules = export.rules
     for what in section.texts("drop"):
         export.drop(what)
+    doubts += _on_remembered(source, export)
     if source.due and source.late_penalty is None and rules.late_penalty is None:
         raise section.error(
             "`due` requires a `late_penalty`, the percentage of the maximum deducted per day or part of a day; add one"
@@ -50,15 +48,13 @@ def join_rules(source: Source, export: Export) -> list[Doubt]:
     for name, value in _values(source).items():
         if (given := getattr(rules, name)) not in (value, getattr(Kept, name)):
             detail = (
-                f"`{name.removesuffix('_minutes')}` is {_shown(value)} in the file, but was {_shown(given)} in a flag "
-                "or an earlier export; the file takes precedence."
+                f"`{name.removesuffix('_minutes')}` is {_shown(value)} in the file, but was {_shown(given)} in an "
+                "earlier export; the file takes precedence."
             )
             doubts.append(Doubt("rule", (), detail))
         setattr(rules, name, value)
     if not rules.due and (source.late_penalty or source.grace or "extensions" in section):
         raise section.error("`late_penalty`, `grace` and `extensions` require a `due` date; add one")
-    if export.last.get("may_hide_deleted_rules"):
-        doubts += _perhaps_deleted(source, export)
     rules.strike = list({key(question): question for question in (*rules.strike, *section.texts("strike"))}.values())
     for tables, name in ((rules.marks, "marks"), (rules.extensions, "extensions")):
         for path in section.paths(name):
@@ -66,20 +62,13 @@ def join_rules(source: Source, export: Export) -> list[Doubt]:
     return doubts
 
 
-def _perhaps_deleted(source: Source, export: Export) -> list[Doubt]:
-    """Name the rules of an old record that may have come from a flag, or from a line that is gone."""
-    stored = export.last["rules"]
-    rest, saved = not_in_file(export.rules, source, export), {path.name for path in marks_files_in(export.folder)}
-    rest.marks = [table for table in rest.marks if table in stored["marks"] and table["name"] not in saved]
-    rest.extensions = [table for table in rest.extensions if table in stored["extensions"]]
-    rest.strike = [question for question in rest.strike if question in stored["strike"]]
-    if not rest.options():
-        return []
-    detail = (
-        f"an earlier version saved rules that are not in the file, and they still apply: {rest.options()}; if you have "
-        "deleted one from the file, name it under `drop`."
-    )
-    return [Doubt("rule", (), detail)]
+def _on_remembered(source: Source, export: Export) -> list[Doubt]:
+    """Name the saved rules that the file neither has nor cancels."""
+    rest = not_in_file(export.rules, source, export)
+    named = {path.resolve() for name in ("marks", "extensions") for path in source.section.paths(name)}
+    for tables in (rest.marks, rest.extensions):
+        tables[:] = [table for table in tables if (export.folder / table["source"]).resolve() not in named]
+    return export.on_remembered(rest, source.section.folder)
 
 
 def not_in_file(rules: Kept, source: Source, export: Export) -> Kept:

@@ -15,7 +15,7 @@ from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import ACCEPTED
 from dslab.semester.folders import enter_accepted, join_pieces
 from dslab.semester.late_days import Budget
-from dslab.semester.people import Class, in_our_words
+from dslab.semester.people import Class
 from dslab.semester.plan import Decision, Plan, Source, Work
 from dslab.semester.platform import close_comparison, not_compared, table_beside_platform
 from dslab.semester.sittings import Sitting, by_student, read_sitting
@@ -90,7 +90,6 @@ def read_scores(plan: Plan, course: Class) -> Scores:
         results[work] = {row: _score(sitting, row) for row in course.students}
         for source, read in zip(work.sources, sitting.reads, strict=True):
             scores.sources.append((work, source, read.rules, read.lines))
-            read.marks.doubts.reword(in_our_words)
             name = work.name if len(work.sources) == 1 else f"{work.name}, {source.name}"
             scores.doubts[name] = read.marks.doubts.moved({row: row for row in course.students})
         scores.doubts[work.name].extend(_on_sitting(plan, course, sitting, results[work]))

@@ -41,7 +41,7 @@ from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
 from dslab.marks.uploads.record import is_other_worksheet, uploads_of
 from dslab.semester.late_days import Budget, hold_uncertain, require_times, tell_balances
-from dslab.semester.people import Class, People, in_our_words, roster_in, told_at
+from dslab.semester.people import Class, People, roster_in, told_at
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
 from dslab.semester.platform import downloads, read_rulings
 from dslab.semester.rules import join_rules
@@ -260,7 +260,7 @@ def _without_paper(hand_in: Data) -> Data:
 
 
 class _Reports:
-    """A folder of reports, settled by the file's rules and those that were given by flag."""
+    """A folder of reports, settled by the file's rules and those that an earlier edition saved."""
 
     def __init__(self, source: Source, work: Work, course: Class, teams: Mapping[int, str],
                  decisions: Sequence[Decision], filling: Filling | None, budget: Budget | None) -> None:
@@ -306,7 +306,6 @@ class _Reports:
             self.settled = self._settle(cast("list[Entry]", results), rules, excused)
             if budget:
                 require_times(self.settled)
-        self.settled.doubts.reword(in_our_words)
         self.settled.doubts.extend(self.doubts)
         self._hold_unclear_extensions(decisions)
         made_up = tuple(f'{decision.section.where}: read "' for decision in decisions)  # the tables of `_extended`
@@ -452,7 +451,7 @@ class _Reports:
                                                                for name in names.get(row, ()))
             if row in settled.excused:
                 points[row] = Points(EXCUSED, most=most)
-        return Read(points, self.people, settled, rules=self.export.rules.options(), lines=settled.lines)
+        return Read(points, self.people, settled, rules="; ".join(self.export.rules.lines()), lines=settled.lines)
 
     def _most(self, one: Data) -> Fraction:
         return exact(total(check["max_points"] for check in one["checks"] if check["id"] in self.chosen)

@@ -5,16 +5,15 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from dslab.common.outputs import is_same, record_of
-from dslab.marks.export_record import OWN_DEADLINES, Export, fingerprint
+from dslab.marks.export_record import Export, fingerprint
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.roster import fit_of_headings
-from dslab.marks.platforms.tables import GradebookError, csv_text, read_rows
-from dslab.marks.platforms.times import time_text
+from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.reports import read_results
 from dslab.marks.text import some
 from dslab.marks.uploads.comparison import Comparison
@@ -43,7 +42,7 @@ class Week:
 
     @property
     def named_column(self) -> str:
-        """The key `column`, which goes before flags like every rule of the file."""
+        """The key `column`, which goes before --column."""
         return self.counted[0][1].section.text("column") if self.counted else ""
 
 
@@ -143,18 +142,12 @@ class SemesterColumn:
             "owners": [name for section in sections for name in section.values.get("owners", ())],
         }
         export.semester["named_tables"] = [self.plan.section.text("class"), self.plan.section.text("gradebook")]
-        if self.plan.late_days and export.rules.late_penalty:
-            export.semester["has_late_days"] = True
         named = next((path for section in sections for path in section.paths("worksheet")), None)
         book = settled.roster
         if named and book.participants and not (named.is_file() and read_rows(named, fit_of_headings) == book.rows):
             export.semester["superseded"] = fingerprint(named)
         if len(sections) == 1 and "drop" not in sections[0]:  # or else the file still relies on the flags
             export.flags = not_in_file(export.flags, self.pieces[0][1], export)
-        extended = {name: time for name, time in settled.extended.items() if time != settled.granted.get(name)}
-        if own := [[name, time_text(time, "auto")] for name, time in extended.items() if name in settled.hand_ins]:
-            table = export.copy(export.folder / OWN_DEADLINES, csv_text([["student", "until"], *own]).encode())
-            export.rules = replace(export.rules, extensions=[*export.rules.extensions, table])
 
 
 def semester_of(reports: Path) -> SemesterColumn | None:
@@ -171,9 +164,8 @@ def semester_of(reports: Path) -> SemesterColumn | None:
                 raise
             print(f"{error}. That file was therefore ignored.", file=sys.stderr)
     if recorded:
-        print(
-            f"{files[0]} is missing or no longer names {reports}, so its teams, exercises, late days, excused work "
-            "and adjustments do not apply; its other rules apply as in the last export.",
-            file=sys.stderr,
+        raise GradebookError(
+            f"{files[0]} had the rules for {reports}, but it is missing or no longer names that folder; restore it, or "
+            "run this command in the folder of your semester file"
         )
     return None

@@ -20,7 +20,7 @@ from dslab.common.outputs import Output, OutputError
 from dslab.grading import cli as grade
 from dslab.grading.download import Download
 from dslab.grading.reading.discovery import Found
-from dslab.marks.cli import NO_UPLOAD, SAVED_RULES, Exported, add_rule_options, hold_unexported
+from dslab.marks.cli import NO_UPLOAD, WHERE_RULES_ARE, Exported, hold_unexported
 from dslab.marks.export_record import Export
 from dslab.marks.front_page import Overview, front_page_in
 from dslab.marks.holds.doubts import Doubt
@@ -51,7 +51,7 @@ def _parser() -> Parser:
         description="Grade a class's hand-ins for one assignment, exam or quiz, and enter the points in the "
         "gradebook. To bring the gradebook up to date, run the command again whenever a late hand-in arrives or you "
         "have marked answers by hand.",
-        epilog=f"{SAVED_RULES} The exit status is 1 if the machine failed, and 2 if a file cannot be used.",
+        epilog=f"{WHERE_RULES_ARE} The exit status is 1 if the machine failed, and 2 if a file cannot be used.",
     )
     add = parser.add_argument
     add("name", metavar="NAME", help="a section such as 02-consensus, a workshop, or an exam such as midterm")
@@ -87,7 +87,6 @@ def _parser() -> Parser:
         help="the column for the points, unless the work has a `column` (default: as last time, or the work's name)",
     )
     _add_answer_options(parser)
-    add_rule_options(parser)
     add = parser.add_mutually_exclusive_group().add_argument
     add(
         "--assignment",

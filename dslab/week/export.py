@@ -26,18 +26,6 @@ FILLED = "gradebook.csv"
 _STUDENTS = "export/students.csv"  # takes the place of a gradebook
 
 
-def with_saved_marks(reports: Path, options: argparse.Namespace) -> list[Path]:
-    """Return the files of marks in the reports, and those of --marks. Raises GradebookError if --drop names one."""
-    saved = marks_files_in(reports)
-    for path in saved:
-        if any(rule in ("marks", path.name) or is_same(Path(rule), path) for rule in options.drop):
-            raise GradebookError(
-                f"the marks in {path} apply while the file is in that folder. To drop them, move it elsewhere and "
-                "run this command again"
-            )
-    return [*saved, *options.marks]
-
-
 class WeeklyExport:
     """An export that is prepared before grading, so that a wrong file or rule is refused at once.
 
@@ -46,11 +34,10 @@ class WeeklyExport:
     """
 
     def __init__(self, week: Week, options: argparse.Namespace) -> None:
-        self.week, self.kept = week, Export(week.reports, afresh="all" in options.drop)
-        marks = with_saved_marks(week.reports, options)
+        self.week, self.kept = week, Export(week.reports)
         worksheet = None if week.worksheet and self.kept.is_superseded(week.worksheet) else week.worksheet
         self.table = options.gradebook or worksheet or self._earlier_table()
-        refuse_handed_in(filter(None, [*week.files, self.table, *marks, *options.extensions]), options.hand_ins)
+        refuse_handed_in(filter(None, [*week.files, self.table, *marks_files_in(week.reports)]), options.hand_ins)
         if self.table and is_same(self.table, week.reports / FILLED):
             raise GradebookError(f"`week` overwrites {self.table}: save your platform's table under a different name")
         self.roster: Roster | None = None
@@ -61,17 +48,17 @@ class WeeklyExport:
             self.roster = Roster([list(row) for row in zip(*columns, strict=True)], 0)
         if self.table:
             self.roster = Book(text_in(read_bytes(self.table), str(self.table))[0], str(self.table)).roster
-        self.options = self._gradebook_options(options, marks)
+        self.options = self._gradebook_options(options)
         self.rules = gradebook.prepare_export(self.options).rules
 
-    def _gradebook_options(self, given: argparse.Namespace, marks: list[Path]) -> argparse.Namespace:
+    def _gradebook_options(self, given: argparse.Namespace) -> argparse.Namespace:
         """Return the options for `gradebook`."""
         reports = self.week.reports
         column = self.week.named_column or given.column or self.kept.last.get("column", self.week.column)
         table, filled = (self.table, FILLED) if self.table else (reports / _STUDENTS, "export/filled.csv")
         options = argparse.Namespace(**vars(given))
         options.reports, options.gradebook, options.column, options.out = reports, table, column, reports / filled
-        options.marks, options.is_weekly, options.notes = marks, True, ()
+        options.notes = ()
         if self.week.plan and self.week.counted:
             options.semester = SemesterColumn(self.week.plan, self.week.counted)
         else:
@@ -111,7 +98,7 @@ class WeeklyExport:
 
     def run(self) -> gradebook.Exported | None:
         """Bring marks and lateness into the gradebook and the feedback. Raises GradebookError or OutputError."""
-        if not (self.roster or self.rules.options() or self.kept.last or self.options.drop or self._can_confirm()):
+        if not (self.roster or self.rules.marks or self.kept.last or self._can_confirm()):
             return None
         if not self.table:
             rows = self.roster.rows if self.roster else read_rows(self.week.reports / "grades.csv")

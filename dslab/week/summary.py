@@ -35,7 +35,7 @@ def print_summary(name: str, overview: Overview, notes: Sequence[Doubt]) -> None
         print("changed since the last export:", *shortened(overview.changes), sep="\n  ")
     elif overview.changes is not None:
         print("nobody's points have changed since the last export")
-    lines = list(as_lines(overview.reasons, overview.new_file(name)))
+    lines = list(as_lines(overview.reasons))
     if count := sum(row.get("to_mark", 0) for row in overview.rows):
         lines.append(
             f"before you upload: mark the written answers ({count} left), put the saved files into "

@@ -18,10 +18,10 @@ from dslab.grading.reading import written_pages
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.running.merge import merge
-from dslab.marks import cli as gradebook
 from dslab.marks.report_pages import html_of, words_in
 from dslab.release import cells
 from dslab.release.merge import Merge
+from tests.marks import saved_rules as gradebook
 
 PAGE = '''
 # %% [markdown] name="sum-add-why" tags=["written"] points=3.5 title="Why it adds"

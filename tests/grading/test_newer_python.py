@@ -12,9 +12,9 @@ from dslab.grading import cli
 from dslab.grading.running import worker
 from dslab.grading.running.merge import merge
 from dslab.grading.scoring.newer_python import python_warning
-from dslab.marks import cli as gradebook
 from dslab.marks.reports import gradescope_json
 from dslab.semester import cli as semester
+from tests.marks import saved_rules as gradebook
 from tests.sections import section
 
 pytestmark = pytest.mark.slow

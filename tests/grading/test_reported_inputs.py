@@ -10,9 +10,9 @@ import sys
 import pytest
 
 from dslab.grading import cli
-from dslab.marks import cli as gradebook
 from dslab.release import assignment as release
 from tests import places
+from tests.marks import saved_rules as gradebook
 
 INPUTS = places.INPUTS / "grading"
 BOOKS = INPUTS / "gradebook"

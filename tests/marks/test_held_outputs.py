@@ -23,8 +23,8 @@ from dslab.marks.journal import FOLDER, keep_result
 from dslab.marks.reports import write_reports
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import MACHINE, POINTS_HERE, flag, result_for
-from dslab.week.gradebook import main as gradebook
 from dslab.week.summary import print_summary
+from tests.marks.saved_rules import with_semester_file as gradebook
 from tests.semester import test_week
 from tests.semester.made_up import hand_in, moodle, status, table, work, write
 

@@ -9,11 +9,11 @@ import pytest
 
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
-from dslab.marks import cli as gradebook
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal
 from dslab.marks.reports import write_reports
 from dslab.week.gradebook import main as by_semester_file
+from tests.marks import saved_rules as gradebook
 
 ANNA, BEN = "Anna Ek_7_assignsubmission_file", "Ben Li_8_assignsubmission_file"
 WORKSHEET = ('Identifier,Full name,Email address,Grade,Last modified (submission)\n'

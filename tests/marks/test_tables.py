@@ -12,9 +12,9 @@ import zipfile
 import pytest
 
 from dslab.common import limits, outputs
-from dslab.marks import cli as gradebook
 from dslab.marks.reports_folder import reports_folder
 from tests import places
+from tests.marks import saved_rules as gradebook
 from tests.marks import test_marks_and_lateness as graded
 
 INPUTS = places.INPUTS / "tables"

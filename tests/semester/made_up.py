@@ -4,8 +4,8 @@ import csv
 import json
 from pathlib import Path
 
-from dslab.marks.cli import main as gradebook_main
 from dslab.semester.cli import main
+from tests.marks.saved_rules import main as gradebook_main
 
 CLASS = ("Name,Login,Email\nAnna Ek,anna,anna@uni.example\nBen Roth,ben,ben@uni.example\n"
          "Li Wei,li1,li1@uni.example\nLi Wei,li2,li2@uni.example\n")

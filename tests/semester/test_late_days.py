@@ -9,11 +9,8 @@ from random import Random
 import pytest
 
 from dslab.commands.main import main
-from dslab.marks.export_record import as_exported
-from dslab.marks.holds.value import Final, Held, mark_in
+from dslab.marks.holds.value import Final, Held
 from dslab.marks.platforms.tables import GradebookError
-from dslab.marks.reports import read_results
-from dslab.marks.reports_folder import reports_folder
 from tests.semester import test_week
 from tests.semester.made_up import export, hand_in, page, reports, run, status, table, totals, work, write
 from tests.semester.test_one_calculation import STUDENTS, cells, feedback, fill

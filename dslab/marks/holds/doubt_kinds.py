@@ -337,7 +337,7 @@ KINDS: dict[str, Kind] = {
     "replayed": Kind(
         HOLD,
         "Your instructor's decisions have not been applied to this result yet.",
-        "grading alone could not apply all decisions of the last export; run `week` or `gradebook` again",
+        "your rules and decisions have not been applied since grading; run `week` or `gradebook` again",
     ),
     "no-total": Kind(
         HOLD,
@@ -351,7 +351,6 @@ KINDS: dict[str, Kind] = {
     "late": Kind(INFORMATION, is_routine=True),
     "not-filled": Kind(INFORMATION, is_routine=True),  # why a hand-in fills no cell of the gradebook
     "several-files": Kind(INFORMATION, is_routine=True),
-    "newer-table": Kind(INFORMATION, is_routine=True),
     "absent": Kind(INFORMATION),  # the newest download lacks a hand-in
     "earlier-upload": Kind(INFORMATION),  # the platform shows a number for a mark that is held
     "column": Kind(INFORMATION),  # the gradebook's column may not be the one that was meant

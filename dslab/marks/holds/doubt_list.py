@@ -13,12 +13,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from dslab.marks.export_record import COPIES, Export
 from dslab.marks.holds.doubt_kinds import KINDS, Effect
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.identity.display_names import DisplayNames
 from dslab.marks.platforms.tables import GradebookError, read_rows
-from dslab.marks.text import points_text, some, visible
+from dslab.marks.text import some, visible
 from dslab.marks.uploads.questions import in_toml
 
 STYLE = (Path(__file__).parents[1] / "templates" / "doubts.css").read_text("utf-8")  # for doubts.html
@@ -111,22 +110,15 @@ def shortened(lines: Sequence[str], page: str = "the front page") -> Sequence[st
     return [*lines[:_MOST_LINES], f"and {len(lines) - _MOST_LINES} more, on {page}"]
 
 
-def as_lines(reasons: Sequence[Reason], new_file: str = "", page: str = "the front page") -> Iterator[str]:
-    """Yield the list for the terminal. A line to paste stands alone, so that it can be copied whole.
-
-    Args:
-        new_file: the result of `minimal_file`, if there is no semester file to paste into.
-    """
+def as_lines(reasons: Sequence[Reason], page: str = "the front page") -> Iterator[str]:
+    """Yield the list for the terminal. A line to paste stands alone, so that it can be copied whole."""
     for reason in filter(lambda reason: reason.is_hold, reasons):
         work = f" in {visible(reason.work, 120)}" if reason.work else ""
         yield f"held{work}: {some(reason.students, _MOST_NAMED)}: {reason.remedy}."
         yield from (f"  {detail}" for detail in shortened(reason.details, page))
-        if reason.confirmation and not new_file:
+        if reason.confirmation:
             yield f"    {reason.confirmation}"
-    if new_file:
-        yield "To count held marks as they stand, put this into semester.toml here, with the `confirm` lines you mean:"
-        yield from (f"    {line}" for line in new_file.splitlines())
-    elif any(reason.confirmation for reason in reasons):
+    if any(reason.confirmation for reason in reasons):
         yield (
             "To count held marks as they stand, put their `confirm` line below the work's `reports` in the semester "
             "file, in place of an earlier line for the same reason."
@@ -134,41 +126,3 @@ def as_lines(reasons: Sequence[Reason], new_file: str = "", page: str = "the fro
     for reason in filter(lambda reason: not reason.is_hold, reasons):
         work = f"{visible(reason.work, 120)}: " if reason.work else ""
         yield from (work + detail for detail in shortened(reason.details, page))
-
-
-def minimal_file(export: Export, assignment: str, reasons: Sequence[Reason]) -> str:
-    """Return a semester file for the current folder, with the remembered rules and the list's confirmations.
-
-    It is empty if nothing can be confirmed, if no export has named the class, or if the last one had such a file.
-    """
-    confirmations = [reason.confirmation for reason in reasons if reason.confirmation]
-    if not confirmations or not export.last or "semester" in export.last:
-        return ""
-    rules, folder = export.rules, export.folder
-    table = export.last["gradebook"]
-    students = folder / table["source" if (folder / table["source"]).is_file() else "copy"]
-    advice = "  # as of today; your platform's list is better" if table["source"].startswith(f"{COPIES}/") else ""
-    lines = [f"class = {_path(students)}{advice}"]
-    if rules.time_zone:
-        lines.append(f"time_zone = {in_toml(rules.time_zone)}")
-    lines += ["[[work]]", f"name = {in_toml(assignment or folder.resolve().name)}", f"reports = {_path(folder)}"]
-    lines.append("weight = 1")
-    if rules.due:
-        lines += [f"due = {in_toml(rules.due)}", f"late_penalty = {points_text(rules.late_penalty or 0)}"]
-    if rules.due and rules.grace_minutes:
-        lines.append(f"grace = {points_text(rules.grace_minutes)}")
-    for name, usual in (("attempt", "last"), ("struck", "full"), ("rows_for", "")):
-        if getattr(rules, name) != usual:
-            lines.append(f"{name} = {in_toml(getattr(rules, name))}")
-    lists = {
-        "strike": list(map(in_toml, rules.strike)),
-        "marks": list(map(_path, export.unchanged(rules.marks))),
-        "extensions": list(map(_path, export.unchanged(rules.extensions))),
-    }
-    lines += [f"{name} = [{', '.join(values)}]" for name, values in lists.items() if values]
-    return "\n".join([*lines, *confirmations])
-
-
-def _path(path: Path) -> str:
-    path, here = path.resolve(), Path.cwd().resolve()
-    return in_toml((path.relative_to(here) if path.is_relative_to(here) else path).as_posix())

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from dslab.marks.holds.doubt_kinds import KINDS, Effect
@@ -88,10 +88,6 @@ class Doubts:
     def confirmed(self, kind: str) -> set[int]:
         """Return the students for whom a kind of doubt is confirmed."""
         return set(self._confirmed[kind])
-
-    def reword(self, reworded: Callable[[str], str]) -> None:
-        """Change each detail, for example so that it names a key of the semester file in place of a flag."""
-        self._open = {replace(doubt, detail=reworded(doubt.detail)): None for doubt in self}
 
     def moved(self, rows: Mapping[int, int]) -> Doubts:
         """Return the same doubts for another roster. `rows` gives its row for each of ours that it has."""

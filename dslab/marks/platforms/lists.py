@@ -170,9 +170,9 @@ class Listing:
             theirs, numbers = ({*map(int, re.findall(r"\d{1,9}", " ".join(texts)))} for texts in (values, ours))
             if len(values) > 1 or (theirs and numbers and not theirs & numbers):
                 raise GradebookError(f"{self.name}: the column {column} names {listed}, so a row could belong to this "
-                                     "assignment or to another; specify this assignment's name with --rows-for NAME")
+                                     "assignment or to another; specify this assignment's name under `rows_for`")
             self.inform(f"{self.name}: the column {column} was not read, so its rows for {listed} count for this "
-                        "assignment; if that is a different assignment, specify this one's name with --rows-for NAME.")
+                        "assignment; if that is a different assignment, specify this one's name under `rows_for`.")
             return
         self.taken[at] = "assignment"
         for number in [number for number, row in self.rows.items() if key(cell_of(row, at)) not in ("", *ours)]:

@@ -33,7 +33,7 @@ def deadline_doubts(deadline: Deadline, lateness: Lateness) -> Iterator[TableDou
     for sentence, earliest in deadline.doubts:
         seconds = deadline.zone.timestamp(deadline.due) - deadline.zone.timestamp(earliest)
         yield TableDoubt("deadline", late_if_earlier(timedelta(seconds=seconds)), sentence)
-    check = f"check whether --due ({deadline.due:%Y-%m-%d %H:%M}) is correct."
+    check = f"check whether `due` ({deadline.due:%Y-%m-%d %H:%M}) is correct."
     days = [lateness.days[name] for name in times]
     if _are_most_over(0, days) or max(days, default=0) > FAR_DAYS:
         longest = "1 day" if max(days) == 1 else f"{max(days)} days"
@@ -72,7 +72,7 @@ def zone_doubt(
     effect = f"The late penalty is provisional for {students}" if rows else "No mark depends on that"
     todo = f"Replace any abbreviation that is not used in {zone.zone} with its zone's full name"
     if zone.is_guess:
-        todo = 'Set --time-zone to a name such as "America/New_York"'
+        todo = 'Set `time_zone` to a name such as "America/New_York"'
     return [Doubt("zone", tuple(rows), f"{', and '.join(_guesses(deadline, times))}. {effect}. {todo}.")]
 
 

@@ -87,7 +87,7 @@ def _extension_doubts(lateness: Lateness, deadline: Deadline, matching: Matching
     for name in lateness.unclear:
         detail = (
             f"{matching.called(name)}: Moodle has an extension or an override without a clear date, so no late penalty "
-            "was applied; put the date in a table passed with --extensions."
+            "was applied; add an [[extension]] with that date."
         )
         yield _about("lateness", [name], detail)
 
@@ -145,8 +145,8 @@ def _unread_extensions(hand_ins: Mapping[str, Entry], deadline: Deadline, matchi
     platforms = {matching.origins[name].platform for name, hand_in in hand_ins.items() if "late" in hand_in}
     if platforms - {"moodle", "canvas"} and deadline.penalty and not deadline.extensions:
         yield information(
-            "extensions granted on the platform are not read from its download; if there are any, put them in a table "
-            "passed with --extensions."
+            "extensions granted on the platform are not read from its download; if there are any, add them to the "
+            "semester file."
         )
 
 
@@ -162,9 +162,9 @@ def _disputes(
     }
     if not disputed:
         return
-    todo = "Nothing was deducted, because this work has no deadline; set one with --due"
+    todo = "Nothing was deducted, because this work has no deadline; set its `due`"
     if deadline:
-        todo = f"The deadline set here, {deadline.due:%Y-%m-%d %H:%M}, applies; correct --due or grant an extension"
+        todo = f"The deadline set here, {deadline.due:%Y-%m-%d %H:%M}, applies; correct `due` or grant an extension"
     listed = some(f"{matching.called(name)} ({words})" for name, words in disputed.items())
     yield _about("lateness", disputed, f"the platform disagrees about lateness: {listed}. {todo}.")
 

@@ -105,7 +105,7 @@ def _odd_results(settled: Settled) -> Iterator[Doubt]:
     yield from about(
         "not-filled",
         _is_unread,
-        "an answer still needs to be marked by hand; pass by-hand.csv or the file saved from by-hand.html with --marks",
+        "an answer still needs to be marked by hand; put the file saved from by-hand.html into the reports folder",
     )
     yield from about(
         "short",

@@ -1,4 +1,4 @@
-"""The lecturer's rules for one piece of work, whether they come from flags or from a semester file."""
+"""The lecturer's rules for one piece of work."""
 
 from __future__ import annotations
 

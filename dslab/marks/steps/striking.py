@@ -48,7 +48,7 @@ def _struck_in(hand_in: Entry, name: str) -> list[tuple[Check, str]]:
     checks = [check for check in checks_named(hand_in, part[1]) if "template" in check] if part else []
     if checks and "parts" not in checks[0]:
         raise GradebookError(
-            f"--strike {name}: these reports do not contain points for individual parts; grade the exams again"
+            f"`strike` {name}: these reports do not contain points for individual parts; grade the exams again"
         )
     return [
         (check, printed)
@@ -72,7 +72,7 @@ def _task_doubts(name: str, struck: Sequence[tuple[Check, str]], is_new: bool) -
     """Yields which task a struck-out part is, and refuses a new strike if that is unknown."""
     if is_new and any(part and _is_on_own_code(check) for check, part in struck):
         raise GradebookError(
-            f"--strike {name}: in a quiz, every student has different parts, so this would strike out unrelated ones; "
+            f"`strike` {name}: in a quiz, every student has different parts, so this would strike out unrelated ones; "
             "accept a second answer in the quiz's keys/accepted.csv, or add an adjustment"
         )
     if unknown := [check for check, part in struck if part and _is_unidentified(check)]:
@@ -81,7 +81,7 @@ def _task_doubts(name: str, struck: Sequence[tuple[Check, str]], is_new: bool) -
             if "tasks" in unknown[0]
             else "grade the exams again, and take the task's letter from parts.csv"
         )
-        problem = f"--strike {name}: {unknown[0]['template']} shuffles its parts, which these reports cannot identify"
+        problem = f"`strike` {name}: {unknown[0]['template']} shuffles its parts, which these reports cannot identify"
         if is_new:
             raise GradebookError(f"{problem}; {way_out}")
         yield TableDoubt("strike", (), f"{problem}, so the part is struck out by position; {way_out}.")
@@ -91,7 +91,7 @@ def _task_doubts(name: str, struck: Sequence[tuple[Check, str]], is_new: bool) -
     for template, task in sorted(tasks.items()):
         tests = f', which tests "{task["tests"]}"' if task["tests"] else ""
         yield information(
-            f'--strike {name}: in {template}, this is the task "{visible(task["prompt"], 400)}"{tests}; '
+            f'`strike` {name}: in {template}, this is the task "{visible(task["prompt"], 400)}"{tests}; '
             "parts.csv shows where each student had it, and whether other tasks share its wording."
         )
 
@@ -99,7 +99,7 @@ def _task_doubts(name: str, struck: Sequence[tuple[Check, str]], is_new: bool) -
 def _ambiguous_part(name: str, hand_ins: Sequence[Entry], templates: Sequence[str], is_new: bool) -> TableDoubt:
     """Refuses a new strike of a part that is a different task in each template. A stored one holds whoever gains."""
     choices = ", ".join(f"{template}:{key(name)[-1]}" for template in templates)
-    problem = f"--strike {name}: this part is a different task in each template; name one or more of {choices} instead"
+    problem = f"`strike` {name}: this part is a different task in each template; name one or more of {choices} instead"
     if is_new:
         raise GradebookError(problem)
     gainers = [hand_in for hand_in in hand_ins if with_strikes(hand_in, [name], False)[0]["points"] > hand_in["points"]]
@@ -118,7 +118,7 @@ def strike_doubts(hand_ins: Sequence[Entry], names: Sequence[str], earlier: Coll
         had = [found for hand_in in graded if (found := _struck_in(hand_in, name))]
         if not had and not any(_struck_in(hand_in, name) for hand_in in hand_ins if "on_paper" in hand_in):
             raise GradebookError(
-                f"--strike {name}: no hand-in has such a question; specify its number, such as 3 or "
+                f"`strike` {name}: no hand-in has such a question; specify its number, such as 3 or "
                 "3b, a template from questions.csv, or the id of a check"
             )
         struck, is_new = [piece for found in had for piece in found], key(name) not in map(key, earlier)
@@ -129,14 +129,14 @@ def strike_doubts(hand_ins: Sequence[Entry], names: Sequence[str], earlier: Coll
         elif len(templates) > 1:
             doubts.append(
                 information(
-                    f"--strike {name}: this question came from several templates ({some(templates)}), "
+                    f"`strike` {name}: this question came from several templates ({some(templates)}), "
                     "and all are struck out; to strike out only one, specify its name."
                 )
             )
         elif len(had) < len(graded):
             doubts.append(
                 information(
-                    f"--strike {name}: {len(had)} of {len(graded)} hand-ins contain it, and only those are affected."
+                    f"`strike` {name}: {len(had)} of {len(graded)} hand-ins contain it, and only those are affected."
                 )
             )
     return doubts

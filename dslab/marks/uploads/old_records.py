@@ -22,15 +22,10 @@ Data = dict[str, Any]
 
 
 def upgraded_export(record: Data) -> Data:
-    """Return export.json with the keys that its edition did not write.
-
-    The key "may_hide_deleted_rules" is added too. It is true if an earlier `week` wrote the record, which mixed the
-    semester file's rules with those by flag.
-    """
-    is_mixed = "weekly" not in record and record.get("filled") in ("gradebook.csv", "export/filled.csv")
+    """Return export.json with the keys that its edition did not write."""
     students = [{"held": [], **student} for student in record["students"]]
     defaults: Data = {"weekly": False, "filled": "", "granted": {}}
-    return defaults | record | {"students": students, "may_hide_deleted_rules": is_mixed}
+    return defaults | record | {"students": students}
 
 
 def upgraded_uploads(record: Data) -> Data:

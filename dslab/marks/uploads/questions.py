@@ -11,7 +11,7 @@ from dslab.marks.text import points_text, some, visible
 from dslab.marks.uploads.download import EXCUSED
 
 _WITHOUT_FILE = (
-    'To use the platform\'s mark, enter it as a "new total" in a table passed with --marks. To use the mark computed '
+    "To use the platform's mark, enter it as the student's total in decisions.csv. To use the mark computed "
     "here, enter it on the platform and download again."
 )
 
