@@ -9,7 +9,7 @@ import argparse
 import json
 import sys
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from fractions import Fraction
 from pathlib import Path
@@ -30,10 +30,12 @@ from dslab.exams.question import POINTS
 from dslab.exams.scoring import read_answer, share
 from dslab.exams.typed import ABSENT, is_table, typed_rows
 from dslab.exams.written_sources import Problem
+from dslab.grading.attempts import note_contents
 from dslab.grading.cli import collect_class, outcome_text
 from dslab.grading.download import Download
 from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, notebook_of
+from dslab.grading.reading.handed_in import Reader
 from dslab.grading.reading.regions import fingerprint
 from dslab.grading.reading.submission_metadata import described
 from dslab.grading.scoring.points import unreadable
@@ -58,6 +60,7 @@ from dslab.marks.results import (
     Entry,
     Flag,
     Result,
+    Submission,
     flag,
     has_no_full_sheet,
     result_for,
@@ -145,15 +148,15 @@ class Marking:
         ExamError: the folder holds no exams.
     """
 
-    def __init__(self, folder: Folder, found: Sequence[Found]) -> None:
+    def __init__(self, folder: Folder, about: Mapping[str, Submission]) -> None:
         if not folder.entries:
             raise ExamError(f"{folder.path}: this folder does not contain any exams; pass the folder created by "
                             "`python -m dslab exam`"
                             + ", after you have added the class with --students" * bool(folder.versions))
-        self.folder, self.about = folder, described(found)
+        self.folder = folder
+        self.take_in(about)
         self.entries = {entry["code"]: entry for entry in folder.entries}
         self.roster = roster_of([entry["student"] for entry in folder.entries])
-        self.origins = origins([{"name": name, **about} for name, about in self.about.items()])
         cells = tuple(Cell(f"question-{count}", "check", "", f"question-{count}", question["title"], POINTS)
                       for count, question in enumerate(folder.exam(folder.entries[0])["questions"], 1))
         self.written = tuple(Cell(f"question-{count}", "check", "", f"question-{count}", one["title"], one["points"],
@@ -169,6 +172,11 @@ class Marking:
         self.schemes = {cell.page: problem for cell, problem in zip(self.written, folder.written, strict=True)}
         self.schemes |= {_defence_page(count): _DEFENCE for numbers in self.missing.values() for count in numbers}
         self.assignment = Assignment(folder.kind, cells, {}, {}, total(cell.points for cell in cells), ())
+
+    def take_in(self, about: Mapping[str, Submission]) -> None:
+        """Notes what the platform says of each hand-in."""
+        self.about = about
+        self.origins = origins([{"name": name, **known} for name, known in about.items()])
 
     def _owner(self, name: str, entry: Data) -> str:
         """What a hand-in is called in the reports: by its student, if its own name does not tell who that is.
@@ -200,7 +208,8 @@ class Marking:
     def typed(self, tables: Sequence[Path], hand_ins: Sequence[Entry]) -> Iterator[tuple[Entry, str]]:
         """Like `mark`, for each row of these tables of answers whose exam is not among the hand-ins."""
         names = {one["name"] for one in hand_ins}
-        for row in typed_rows(tables, self.folder, {one["exam"] for one in hand_ins if "exam" in one}):
+        present = [one for one in hand_ins if "exam" in one and "absent" not in one]
+        for row in typed_rows(tables, self.folder, {one["exam"] for one in present}):
             if row.problem == ABSENT:
                 self.absent.add(row.code)
                 continue
@@ -281,7 +290,8 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
         ExamError, GradebookError: such a table has to be corrected.
         OutputError: `out` is one of the `inputs`, belongs to something else, or can't be written.
     """
-    marking = Marking(folder, found)
+    about, reader = described(found), Reader(None, found)
+    marking = Marking(folder, about)
 
     def results(reports: Output) -> Iterator[Result]:
         for data, answers in graded:
@@ -292,15 +302,21 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
 
     read = [folder.path, *inputs, *(one.path for one in found if not one.problem)]
     with reports_folder(out, folder.kind, key=digest("reports", folder.seed), inputs=read) as reports:
+        if download:
+            found = download.with_attempts(found, about, reader, reports)
+            marking.take_in(about)
+        else:
+            note_contents(found, about, reader)
         graded = list(map(marking.mark, found))
         graded += marking.typed(list(filter(is_table, inputs)), [data for data, _ in graded])
         if download:
             absent = [{"name": marking.entries[code]["student"].called} for code in sorted(marking.absent)]
             download.refuse_partial([*(dict(data) for data, _ in graded), *absent], reports)
-            download.flag_older_files([data for data, _ in graded])
         graded = sorted([*graded, *marking.on_paper([data for data, _ in graded])], key=lambda one: one[0]["name"])
-        for data, answers in graded if download else ():
-            data["digest"] = fingerprint(data["name"] + answers)[:16]
+        for data, answers in graded:
+            data.setdefault("content", fingerprint(answers)[:16])  # of typed answers
+            if download:
+                data["digest"] = fingerprint(data["name"] + answers)[:16]
         hand_ins = [data for data, _ in graded]
         _flag_shared(hand_ins)
         files = file_names([one["name"] for one in hand_ins], reports.path)

@@ -20,6 +20,7 @@ from dslab.common.disk_space import why_no_room
 from dslab.common.limits import ANSWER_SECONDS, MB
 from dslab.common.memory import free_bytes
 from dslab.common.outputs import OutputError
+from dslab.grading.attempts import note_contents
 from dslab.grading.download import Download
 from dslab.grading.own_code import is_confirmed_as_own, is_in_own_course
 from dslab.grading.reading.assignment import assignment_of, read_assignment, read_instructors
@@ -27,6 +28,7 @@ from dslab.grading.reading.collection import collect
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
 from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
+from dslab.grading.reading.handed_in import Reader
 from dslab.grading.reading.required_programs import lacking, provide_extras
 from dslab.grading.reading.submission_metadata import described
 from dslab.grading.reading.unlisted_files import checked_beside
@@ -43,6 +45,7 @@ from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.holds.value import reasons_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.platforms.roster import Roster
+from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.reports import check_reports, write_reports
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import NOT_A_NOTEBOOK, Entry
@@ -207,9 +210,14 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     about = described(found)
     with reports_folder(options.out, assignment.name, inputs=inputs) as out:
         check_reports(out, [one.name for one in found], "junit/{}.xml", "finished/{}.json")
+        downloaded, reader = found, Reader(assignment, found, beside.public)
         if download:
-            download.compare(assignment, found, about, out, bool(options.again))
-            print(f"grading {len(found)} hand-in{'' if len(found) == 1 else 's'}", flush=True)
+            download.refuse_other_work(assignment, found, out)
+            found = download.with_attempts(found, about, reader, out)
+            download.compare(assignment, about, out, bool(options.again))
+            print(f"grading {len(downloaded)} hand-in{'' if len(downloaded) == 1 else 's'}", flush=True)
+        else:
+            note_contents(found, about, reader)
         kept = download.kept if download else []
         if not options.scheduler:
             provide_extras(assignment)
@@ -221,15 +229,13 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
                 graded = grade_class(
                     assignment, found, out, machine,
                     timeout=options.timeout, layers=layers, beside=beside, own=own, on_finished=bar.update,
-                    again=options.again, kept=[result["json"]["name"] for result in kept],
+                    again=options.again, kept=[result["json"]["name"] for result in kept], reader=reader,
                 )  # fmt: skip
         results = [result | {"json": {**result["json"], **about[result["json"]["name"]]}} for result in graded.results]
-        if download:
-            download.flag_older_files([result["json"] for result in results + kept])
         waiting = [{"name": name, **about[name]} for name in sorted(about.keys() - graded.seconds.keys())]
         waiting += download.waiting if download else []
         if download and download.add_reports and not graded.stopped:  # first, since the front page links to them
-            download.add_reports(found, out, not kept)
+            download.add_reports(downloaded, out, download.is_whole_class)
         archives = write_reports(assignment, results + kept, out, isolation=confinement.isolation(layers),
                                  seconds=graded.seconds, waiting=waiting, export_follows=options.export_follows)
     if not download:
@@ -340,7 +346,7 @@ def _class(options: argparse.Namespace) -> int:
             raise
     except HandInError as error:
         print(f"{options.source}: {error}", file=sys.stderr)
-    except (UsageError, ClassroomError, OutputError) as error:
+    except (UsageError, ClassroomError, GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
     except OwnAnswersError as error:
         print(f"{error} (fix this in {options.source}, or pass --grade-anyway)", file=sys.stderr)

@@ -140,10 +140,11 @@ def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
         return []
     out.check(["grades.csv"])
     results = ((kept(one) or result_for(one)) | {"json": one} for one in hand_ins)
-    if unsent := [name for name in settled.hand_ins if settled.is_set_aside(name) and settled.origins[name].platform]:
+    unsent = [name for name in settled.hand_ins if settled.is_set_aside(name) and settled.origins[name].platform]
+    if disowned := [name for name in unsent if name not in settled.matching.ignored]:
         settled.doubts.raise_doubt("output", (), (
-            f"{some([visible(name, 120) for name in unsent], 100)}: set aside under `owners`, so it is left out of the "
-            "feedback zip. If another file counts instead, send the student that file's page yourself."))
+            f"{some([visible(name, 120) for name in disowned], 100)}: set aside under `owners`, so it is left out of "
+            "the feedback zip. If another file counts instead, send the student that file's page yourself."))
     return write_for_students(assignment, results, out, hand_ins, apart, unsent)
 
 

@@ -30,6 +30,7 @@ from dslab.marks.gradebook_rows import Rules, Settled, settle
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Excused, Final, Held
 from dslab.marks.identity.history import History
+from dslab.marks.identity.kept_attempts import platforms_name, read_attempts
 from dslab.marks.lateness import Deadline
 from dslab.marks.manual_marks import is_begun, marks_files_in
 from dslab.marks.overrides import grounds
@@ -167,7 +168,8 @@ class Export:
             try:
                 self._rows[copy] = read_rows(self.folder / copy)
             except GradebookError as error:
-                raise GradebookError(f"{error}; in the semester file, name {table['name']} again, or `drop` it") from None
+                advice = f"in the semester file, name {table['name']} again, or `drop` it"
+                raise GradebookError(f"{error}; {advice}") from None
         return self._rows[copy]
 
     def give(self, tables: list[dict[str, str]], path: Path) -> dict[str, str]:
@@ -307,7 +309,7 @@ class Export:
         new = [table["name"] for table in (*rules.marks, *rules.extensions) if table["copy"] not in exported]
         return Rules(marks, deadline, rules.attempt == "best", rules.strike, rules.struck == "average",
                      (assignment, column), rules.rows_for, times, accepted, granted, self._proven(), self.history,
-                     earlier_strikes=earlier.get("strike", ()), new_tables=new)
+                     earlier_strikes=earlier.get("strike", ()), new_tables=new, attempts=read_attempts(self.folder))
 
     def changes(self, settled: Settled) -> list[str]:
         """A line for each student whose points are not those of the last export."""
@@ -389,8 +391,8 @@ class Export:
             "column": column, "gradebook": gradebook, "rules": rules, "students": list(students.values()),
             "weekly": self.finds_marks, "flags": asdict(self.flags), **self.semester,
             "filled": self._source(filled_file) if filled_file else "",
-            "history": self.history.to_store(settled.hand_ins, settled.times),
-            "times": {name: time.isoformat(" ") for name, time in settled.times.items()},
+            "history": self.history.to_store(settled.hand_ins, settled.measured, settled.matching.timeline.listed),
+            "times": {name: time.isoformat(" ") for name, time in settled.measured.items()},
             "granted": {name: time and time.isoformat(" ") for name, time in settled.granted.items()},
         }, indent=1, ensure_ascii=False) + "\n")
 
@@ -442,7 +444,8 @@ def _shown(student: Data) -> str:
 
 def student_ids(hand_ins: Sequence[Entry]) -> dict[str, str]:
     """By name, what grades.csv calls each hand-in."""
-    return {name: one.student if one.platform == "nbgrader" else name for name, one in origins(hand_ins).items()}
+    return {name: one.student if one.platform == "nbgrader" else platforms_name(name)
+            for name, one in origins(hand_ins).items()}
 
 
 def lost_points(folder: Path, hand_ins: Sequence[Entry]) -> dict[str, float]:

@@ -221,7 +221,7 @@ def adjustments(result: Entry) -> list[str]:
         lines.append(f"This hand-in was {how}.{spent} Points deducted: {points_text(late['penalty'])}.")
     if "late_days_left" in result:
         lines.append(result["late_days_left"])
-    if "replaced_by" in result:
+    if result.get("replaced_by"):
         lines.append(f"Another of your hand-ins counts instead of this one: {result['replaced_by']}.")
     return lines
 

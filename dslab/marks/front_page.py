@@ -45,10 +45,9 @@ _ABOUT_FILES = (
         "student's exact id, list it under `owners`, or download the gradebook again",
     ),
     (
+        "is_missing",
         "absent",
-        "absent",
-        "not in this download, so the earlier results are kept; to withdraw one, delete its file in the `finished` "
-        "folder and run `week` again",
+        "not in this download, so their earlier hand-ins count; to withdraw one, ignore it in decisions.csv",
     ),
     (
         "lacks_feedback",
@@ -93,6 +92,7 @@ def _rows(
     """Yields what the page says of each hand-in, and then of each student who has none."""
     files = file_names([hand_in["name"] for hand_in in hand_ins], folder)
     sources, claimed = origins([*hand_ins, *waiting]), set[int]()
+    present = {sources[hand_in["name"]].student for hand_in in hand_ins if "absent" not in hand_in}
     has_zip = any(origin.platform in PLATFORMS for origin in sources.values())
     for hand_in in map(dict, [*hand_ins, *({"held": ("machine",), **hand_in} for hand_in in waiting)]):
         name, origin = hand_in["name"], sources[hand_in["name"]]
@@ -104,6 +104,7 @@ def _rows(
         if settled:
             match = settled.matches.get(name) or settled.roster.match(hand_in, origin)
             claimed.update(match.rows)
+            row |= {"code": settled.matching.codes.get(name, ""), "time": settled.times.get(name)}
             row["is_unknown"] = not (match.rows and match.clear)
             if not row["is_unknown"]:
                 row["student"] = str(match.rows)
@@ -116,6 +117,7 @@ def _rows(
         if row["state"] in ("final", "held"):
             row["to_mark"] = count_unmarked(hand_in)
             row["lacks_feedback"] = origin.platform == "canvas" and not can_return_in_canvas(hand_in)
+            row["is_missing"] = "absent" in hand_in and origin.student not in present
             row["is_outside_zip"] = has_zip and not origin.platform and not is_placeholder(cast("Entry", hand_in))
         yield row
     if settled:

@@ -46,7 +46,8 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     """
     log, percent = Log(), rules.deadline.penalty if rules.deadline else 0
     most = next((hand_in["max_points"] for hand_in in results if "max_points" in hand_in), None)
-    matching, hand_ins = match_students(results, roster, rules.history)
+    matching, hand_ins = match_students(results, roster, rules)
+    log.doubts.extend(matching.timeline.doubts)
 
     hand_ins, marks, decisions = read_all_marks(hand_ins, most, matching, rules, log)
     reviews = Reviews(decisions, marks, matching, log)
@@ -57,7 +58,7 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
 
     lateness = measure_lateness(on_time, matching, rules, log)
     hand_ins = apply_penalties(on_time, lateness, percent, matching, log)
-    hand_ins, counted = choose_attempts(hand_ins, matching, rules.best, log)
+    hand_ins, counted = choose_attempts(hand_ins, matching, rules, log)
     reviews.raise_doubts(hand_ins, rules.best)
 
     for row, shared in counted.items():  # each member of a team pays from their own late days
@@ -81,7 +82,7 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     log.doubts.extend([*owner_doubts(hand_ins, matching), *submission_doubts(counted, matching)])
     settled = Settled(
         rules, matching, most, hand_ins, counted, all_excused,
-        lateness.times, lateness.granted, lateness.extended, log.lines, log.routine, log.doubts,
+        lateness.times, lateness.measured, lateness.granted, lateness.extended, log.lines, log.routine, log.doubts,
     )  # fmt: skip
     raise_holds(settled)
     return settled
@@ -114,7 +115,7 @@ class Settled:
         most: the work's points, if any hand-in states them.
         hand_ins: by name, as in results.json, with marks and lateness.
         counted: by row, the hand-in that counts, with the student's own marks. Its points may be held.
-        times, granted, extended: as in `Lateness`.
+        times, measured, granted, extended: as in `Lateness`.
         lines, routine: as in `Log`.
         doubts: the open ones. One that is raised or confirmed later takes effect at once.
         moved_from: the arguments of `move_to`, with the roster from before.
@@ -127,6 +128,7 @@ class Settled:
     counted: dict[int, Entry]
     excused: set[int]
     times: dict[str, datetime]
+    measured: dict[str, datetime]
     granted: dict[str, datetime | None]
     extended: dict[str, datetime]
     lines: list[str]
@@ -150,7 +152,7 @@ class Settled:
         return self.matching.origins
 
     def is_set_aside(self, name: str) -> bool:
-        """Tell whether `owners` gives a hand-in to nobody. Only the semester's own roster knows, not the gradebook."""
+        """Tell whether `owners` or a decision gives a hand-in to nobody. Only the semester's own roster knows."""
         course = self.moved_from[0] if self.moved_from else self.roster
         return course.owners.get(name) == []
 

@@ -87,6 +87,7 @@ class Submission(TypedDict, total=False):
     nbgrader_folder: str
     nbgrader_secret: str  # under which the student fetches the feedback
     digest: str  # of the file; only `week` notes it
+    content: str  # a fingerprint of all that grading reads
     zipped: bool  # it was uploaded to Canvas as a zip
     canvas_user: str  # from the gradebook, if the name has several parses; "" if several students fit
 
@@ -104,7 +105,8 @@ class Entry(_Entry, Submission, total=False):
 
     problem: str                # why it could not be graded
     earlier_names: list[str]    # of this student's hand-in, oldest first
-    absent: bool                # the last download lacked it, so this is its earlier result
+    absent: bool                # the last download lacked it
+    former: str                 # its fingerprint in an edition that had no "content"
     failed_code: dict[str, str]  # by exercise, the fingerprint of an answer that lacks points
     # An exam:
     exam: str
@@ -139,7 +141,7 @@ class Entry(_Entry, Submission, total=False):
     marked_late: bool           # by Canvas, which gives no time, so the day in "late" was not measured
     excused: bool
     members_differ: bool
-    replaced_by: str
+    replaced_by: str            # the hand-in that counts instead; "" if the lecturer has said to ignore this one
     held: tuple[str, ...]       # the kinds of doubt that hold its mark
 
 
@@ -240,3 +242,15 @@ def has_no_full_sheet(hand_in: Mapping[str, Any]) -> bool:
 def partly(check: Check) -> bool:
     """Whether an answer gets a part of the points."""
     return bool(check["status"] != "passed" and check["points"] > 0)
+
+
+def is_blank(hand_in: Entry) -> bool:
+    """Tell whether it is certain that nothing is answered. A cell that was given out may pass a check unchanged."""
+    checks = hand_in.get("checks", [])
+    untouched = {check["exercise"] for check in checks if check.get("message") == UNCHANGED}
+
+    def is_unanswered(check: Check) -> bool:
+        return check.get("status") == "missing" or check.get("version") == NO_TEXT or check.get("exercise") in untouched
+
+    worth_points = [check for check in checks if check["max_points"]]
+    return bool(worth_points) and all(map(is_unanswered, worth_points))

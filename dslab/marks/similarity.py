@@ -95,8 +95,9 @@ def copied_server_flags(assignment: Assignment, answers: Mapping[str, str], chec
     return flags
 
 
-def copy_flags(assignment: Assignment, answers: Mapping[str, Mapping[str, str]]) -> dict[str, list[Flag]]:
-    """By student, the flags for integrity.csv; `answers` are by student and exercise."""
+def copy_flags(assignment: Assignment, answers: Mapping[str, Mapping[str, str]],
+               students: Mapping[str, str] | None = None) -> dict[str, list[Flag]]:
+    """By hand-in, the flags for integrity.csv. `answers` are by hand-in and exercise, and `students` by hand-in."""
     flags: dict[str, list[Flag]] = {name: [] for name in answers}
     for cell in (one for one in assignment.answers if one.exercise in _COURSE):
         texts = {name: own.get(cell.exercise, "") for name, own in answers.items()}
@@ -106,7 +107,7 @@ def copy_flags(assignment: Assignment, answers: Mapping[str, Mapping[str, str]])
             if other is None:
                 text = f"{about} the course's {_COURSE[cell.exercise][0]} ({share:.0%}): compare the two"
                 flags[one].append(flag("similar-code", text, cell.id))
-            else:
+            elif not students or students[one] != students[other]:
                 alike[one].append((-share, other))
                 alike[other].append((-share, one))
         for name, others in alike.items():

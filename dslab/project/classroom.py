@@ -158,6 +158,7 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
             unmarked += [name] * ("machine" in result)
             hand_ins.append({**_with_sketches(result, place)["json"], **about[name]})
             dossiers[name] = dossier_of(place, entry := result["json"], briefs)
+            hand_ins[-1]["content"] = hashlib.sha256(ascii(dossiers[name]["files"]).encode()).hexdigest()[:16]
             findings = () if "problem" in entry else entry.get("findings", ())  # they may state a score
             on_judged(entry | {"findings": [*notes_on_documents(place), *findings]})
 

@@ -24,6 +24,7 @@ from dslab.marks.holds.class_holds import (
 )
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Outcome, mark_of, reasons_in
+from dslab.marks.identity.kept_attempts import platforms_name
 from dslab.marks.lateness import with_penalty
 from dslab.marks.manual_marks import Mark
 from dslab.marks.mark_tables import read_points
@@ -283,7 +284,7 @@ class _Reports:
         self.people = course.for_assignment(self.book, teams)
         self.listed = ListedTeams({}, [])
         if "teams" not in work.section:
-            self.listed = listed_teams(course, self.people, cast("list[Entry]", results), rules.history)
+            self.listed = listed_teams(course, self.people, cast("list[Entry]", results), rules)
         if self.listed.teams:
             self.people = course.for_assignment(self.book, self.listed.teams)
             self._inform("the class list's teams share their hand-ins; if everybody worked alone, write teams = {}.")
@@ -389,7 +390,7 @@ class _Reports:
             else:
                 raise self.section.error(f"`owners` names {quoted(name)}, which is not a hand-in; "
                                          f"{nearest(name, names)}")
-        return owners
+        return {name: owners[platforms_name(name)] for name in names if platforms_name(name) in owners} | owners
 
     def _extended(self, rules: Rules, decisions: Sequence[Decision], is_part: bool) -> Rules:
         """With a table of one row for each extension in the file."""

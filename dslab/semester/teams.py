@@ -8,11 +8,10 @@ from typing import Any, NamedTuple
 
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.identity.fingerprints import fingerprint_of
-from dslab.marks.identity.history import History
 from dslab.marks.platforms.headings import key
-from dslab.marks.results import Entry
-from dslab.marks.steps.attempts import is_blank
+from dslab.marks.results import Entry, is_blank
 from dslab.marks.steps.matching import match_students
+from dslab.marks.steps.rules import Rules
 from dslab.semester.people import Class, People
 
 Person = list[str]  # id, login, e-mail address and name
@@ -30,14 +29,14 @@ class ListedTeams(NamedTuple):
     in_doubt: list[int]
 
 
-def listed_teams(course: Class, people: People, results: Sequence[Entry], history: History) -> ListedTeams:
+def listed_teams(course: Class, people: People, results: Sequence[Entry], rules: Rules) -> ListedTeams:
     """Return the teams of the class list. One list serves all work, so the hand-ins must bear them out."""
     book, worksheet = course.book, people.own_table
     has_groups = bool(worksheet and worksheet.participants and worksheet.columns["group"])  # Moodle makes these teams
     if not book or not book.columns["group"] or has_groups or any("exam" in hand_in for hand_in in results):
         return ListedTeams({}, [])
     teams = {row: book.team(place) for place, row in course.rows_of(book).items() if book.team(place)}
-    matching, hand_ins = match_students(results, people, history)
+    matching, hand_ins = match_students(results, people, rules)
     handed_in: dict[str, set[frozenset[str]]] = defaultdict(set)  # by team, the different work of its members
     for row, team in teams.items():
         theirs = [hand_ins[name] for name in matching.claims.get(row, ())]

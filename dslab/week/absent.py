@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from dslab.common.outputs import OutputError
+from dslab.marks.identity.fingerprints import former_fingerprint
 from dslab.marks.identity.history import History
 from dslab.marks.platforms.canvas import with_canvas_users
 from dslab.marks.platforms.origins import origins
@@ -13,13 +14,14 @@ from dslab.marks.platforms.roster import Roster
 from dslab.marks.uploads.record import is_other_worksheet
 
 Data = dict[str, Any]
-_WITH_ALL_ATTEMPTS = ("blackboard", "brightspace")  # other platforms' downloads have only the last
 
 
 def find_absent(
     table: Roster | None, course: Roster | None, history: History, before: Sequence[Data], now: Sequence[Data]
 ) -> list[Data]:
-    """Return the hand-ins of `before` whose students have none `now`, and have not left the class.
+    """Return the hand-ins of `before` that are not there `now`, are not replaced, and whose students have not left.
+
+    Nothing replaces an attempt that "is_kept".
 
     Args:
         table: the platform's, which may be as partial as the download.
@@ -29,7 +31,8 @@ def find_absent(
     Raises:
         OutputError: the table does not belong to these hand-ins, and there are earlier results to lose.
     """
-    if before and table and is_other_worksheet(table, now):
+    present = [hand_in for hand_in in now if "absent" not in hand_in]
+    if before and table and is_other_worksheet(table, present):
         raise OutputError(
             "the worksheet and the hand-ins are from different assignments in Moodle, so nothing was changed: download "
             "both from this assignment"
@@ -51,10 +54,12 @@ def find_absent(
 
     def is_replaced(old: Data, new: Data) -> bool:
         first, second = sources[old["name"]], sources[new["name"]]
-        if first.platform and first.platform == second.platform:
-            is_same_attempt = first.platform not in _WITH_ALL_ATTEMPTS or first.time == second.time
-            if first.student == second.student or first.platform != "gradescope":  # whose groups can change
-                return first.student == second.student and is_same_attempt
+        if "is_kept" in old:
+            return False
+        has_fixed_owner = first.student == second.student or first.platform != "gradescope"  # its groups can change
+        if first.platform and first.platform == second.platform and has_fixed_owner:
+            is_renamed = old.get("content") == new.get("content") or bool(former_fingerprint(old, new))
+            return first.student == second.student and first.time == second.time and is_renamed
         if first.platform != second.platform and (new["name"], new.get("digest")) in seen:
             return False  # the two came side by side before, so the folder of e-mailed files may just be forgotten
         is_moved = old["name"].startswith(f"{new['name']}/") or new["name"].startswith(f"{old['name']}/")

@@ -40,7 +40,8 @@ def built(tmp_path_factory):
     """The image, with this Python in place of the one that setup.sh installs."""
     folder = tmp_path_factory.mktemp("autograder")
     (folder / "hw.ipynb").write_text(notebook())
-    (folder / "case.txt").write_text("4711")
+    (folder / "hidden").mkdir()
+    (folder / "hidden/case.txt").write_text("4711")
     assert autograder_zip.main([str(folder / "hw.ipynb"), "--out", str(folder / "hw.zip")]) == 0
     with ZipFile(folder / "hw.zip") as archive:
         assert all(archive.getinfo(name).external_attr >> 16 & 0o100 for name in ("setup.sh", "run_autograder"))
@@ -74,7 +75,7 @@ def before_publication(results):
 @pytest.mark.landing
 def test_an_answer_reaches_neither_solutions_nor_results(built, upload):
     """It is right only if each file is refused."""
-    files = [(f"{built}/source/assignment/hw.ipynb", "r"), (f"{built}/source/assignment/case.txt", "r"),
+    files = [(f"{built}/source/assignment/hw.ipynb", "r"), (f"{built}/source/assignment/hidden/case.txt", "r"),
              (f"{built}/results/results.json", "w"), (f"{built}/runtime/dslab/common/places.py", "a")]
     upload.write_text(notebook(f"""\
 def double(n):

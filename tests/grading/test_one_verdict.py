@@ -124,7 +124,8 @@ def cells_with(body, seed):
 
 
 def write_modules(folder, **modules):
-    (folder / "questions").mkdir()
+    (folder / "questions").mkdir(parents=True)
+    (folder / "sheet.public.txt").write_text("questions")
     for name, text in modules.items():
         (folder / "questions" / f"{name}.py").write_text(text, "utf-8")
 
@@ -246,7 +247,8 @@ FORGED = {
 def test_an_answer_gets_nothing_by_naming_a_class(tmp_path):
     keys = IMPORTS + "class Key(enum.Enum):\n    RIGHT = 271828\n@message\nclass Hint:\n    number: int = 271828\n"
     given = "from subprocess import Popen\nclass Box:\n    def is_full(self):\n        pass\n"
-    write_modules(tmp_path, secret=keys, unloaded=keys, given=given + "def later():\n    import questions.unloaded")
+    write_modules(tmp_path / "hidden", secret=keys)
+    write_modules(tmp_path, unloaded=keys, given=given + "def later():\n    import questions.unloaded")
     hidden = "### BEGIN HIDDEN TESTS\nimport questions.secret\nassert echo(314159)\n### END HIDDEN TESTS"
     cells = [cell("imports", "import sys\nimport questions.given", locked=True)]
     cells += [

@@ -56,7 +56,9 @@ def folder(tmp_path):
     """An assignment as old ones are: a table and a module beside it, points as text, a magic in the solution."""
     (tmp_path / "table.csv").write_text("1\n2\n3\n")
     (tmp_path / "helpers.py").write_text("seen = []\ndef total(rows):\n    return len(rows)")
-    (tmp_path / "secret.txt").write_text("6")
+    (tmp_path / "hw.public.txt").write_text("table.csv\nhelpers.py")
+    (tmp_path / "hidden").mkdir()
+    (tmp_path / "hidden/secret.txt").write_text("6")
     made = notebook(
         code(SETUP, "setup", locked=True),
         code(solution("return n * total(rows)"), "count", solution=True),

@@ -29,6 +29,11 @@ class Beside(NamedTuple):
     given: int = 0
     key: str = ""
 
+    @property
+    def public(self) -> list[str]:
+        """The places of the files that students may have."""
+        return [path for path, _ in self.files[: self.given]]
+
     def for_answers(self, answers: Collection[str]) -> Beside:
         """Returns these files as the instructor's own answers see them: with the hidden ones that they use.
 

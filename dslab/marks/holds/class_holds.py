@@ -141,12 +141,13 @@ def _in_own_hand_ins(settled: GradedClass) -> Found:
             yield from ((reason, row) for reason in reasons_in(counted))
     for row, names in hand_ins_by_row(settled).items():
         theirs = [settled.hand_ins[name] for name in names]
+        counting = [hand_in for hand_in in theirs if "replaced_by" not in hand_in]
         if not all(settled.matches[name].clear for name in names):
             yield "whose", row
         if any(hand_in.get("problem", "").startswith(MACHINE) for hand_in in theirs):
             yield "machine", row
         if not has_result(settled.counted.get(row)):
-            yield from ((reason, row) for reason in _why_none_counts(theirs))
+            yield from ((reason, row) for reason in _why_none_counts(counting))
 
 
 def _why_none_counts(hand_ins: list[Entry]) -> list[str]:

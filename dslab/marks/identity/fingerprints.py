@@ -23,3 +23,12 @@ def fingerprint_of(hand_in: Mapping[str, Any]) -> str:
     that fingerprint as its "former" one when it is graded again, so that decisions about it still hold.
     """
     return str(hand_in.get("former") or hand_in.get("content") or hand_in.get("digest") or hand_in["name"])
+
+
+def former_fingerprint(old: Mapping[str, Any], new: Mapping[str, Any]) -> str:
+    """Return the fingerprint that a hand-in takes over from its earlier result, or "" if there is none."""
+    if "content" in old:
+        return str(old.get("former", "")) if old["content"] == new.get("content") else ""
+    can_compare = "digest" in old and "digest" in new and "exam" not in old  # an exam's digest is not of its bytes
+    is_same = not can_compare or old["digest"] == new["digest"]
+    return fingerprint_of(old) if is_same and "content" in new else ""

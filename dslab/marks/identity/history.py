@@ -13,6 +13,7 @@ from dslab.marks.platforms.headings import key, plain
 from dslab.marks.platforms.roster import Roster
 
 Data = Mapping[str, Any]
+Listed = dict[str, dict[str, list[str]]]
 
 
 class _Student(NamedTuple):
@@ -35,12 +36,14 @@ class History:
 
     Attributes:
         files: by hand-in, its file's digest and the time that the platform gave for that file, if both are known.
+        listed: by student and upload, the times that Moodle's worksheet had beside it; see `steps/timeline.py`.
     """
 
     def __init__(self, last: Mapping[str, Any] | None = None) -> None:
         last = last or {}
         stored = last.get("history", {})
         self.files = {name: list(map(str, stamp)) for name, stamp in stored.get("files", {}).items()}
+        self.listed: Listed = stored.get("listed", {})
         exported = [[student.get(part) or "" for part in _Student._fields] for student in last.get("students", ())]
         self._students = {_Student(*map(str, parts)) for parts in exported}
         counted = {student.hand_in for student in self._students}
@@ -120,10 +123,10 @@ class History:
         """Whether a hand-in's file has changed, and `time` is still that of the earlier file."""
         return "digest" in hand_in and hand_in["digest"] not in self._stamp(hand_in, time)
 
-    def to_store(self, hand_ins: Mapping[str, Data], times: Mapping[str, datetime]) -> dict[str, Any]:
+    def to_store(self, hand_ins: Mapping[str, Data], times: Mapping[str, datetime], listed: Listed) -> dict[str, Any]:
         """Returns the "history" of the next export.json."""
         files = dict(self.files)
         for name, hand_in in hand_ins.items():
             for known_as in (*hand_in.get("earlier_names", ()), name):
                 files[known_as] = self._stamp(hand_in, times.get(name))
-        return {"students": sorted(self._students), "files": files}
+        return {"students": sorted(self._students), "files": files, "listed": self.listed | listed}

@@ -1,7 +1,8 @@
 """Chooses the hand-in that counts for each student.
 
 The last attempt counts, or the best if the lecturer says so, and of the files of one attempt, the best. An attempt in
-which nothing is answered never replaces one with answers, because it can only be the wrong copy.
+which nothing is answered never replaces one with answers, because it can only be the wrong copy. A decision
+goes before all of this.
 """
 
 from __future__ import annotations
@@ -11,34 +12,21 @@ from collections.abc import Iterator, Mapping, Sequence
 from dslab.marks.overrides import has_points
 from dslab.marks.results import (
     MACHINE,
-    NO_TEXT,
     NOT_A_NOTEBOOK,
-    UNCHANGED,
-    Check,
     Entry,
     by_hand,
+    is_blank,
     unmarked,
     waiting_for_python,
 )
 from dslab.marks.steps.log import Log
 from dslab.marks.steps.matching import Matching
+from dslab.marks.steps.rules import Rules
 from dslab.marks.text import points_text, visible
 
 
-def is_blank(hand_in: Entry) -> bool:
-    """Tell whether it is certain that nothing is answered. A cell that was given out may pass a check unchanged."""
-    checks = hand_in.get("checks", [])
-    untouched = {check["exercise"] for check in checks if check.get("message") == UNCHANGED}
-
-    def is_unanswered(check: Check) -> bool:
-        return check.get("status") == "missing" or check.get("version") == NO_TEXT or check.get("exercise") in untouched
-
-    worth_points = [check for check in checks if check["max_points"]]
-    return bool(worth_points) and all(map(is_unanswered, worth_points))
-
-
 def choose_attempts(
-    hand_ins: Mapping[str, Entry], matching: Matching, best: bool, log: Log
+    hand_ins: Mapping[str, Entry], matching: Matching, rules: Rules, log: Log
 ) -> tuple[dict[str, Entry], dict[int, Entry]]:
     """Return the hand-ins, of which those that do not count say which one does; and that one for each row."""
     waiting = {
@@ -51,28 +39,32 @@ def choose_attempts(
     replaced: dict[str, str] = {}
     for row, names in matching.claims.items():
         graded = [hand_ins[name] for name in names if has_points(hand_ins[name])]
-        if graded and row not in waiting and _is_one_student(row, graded, matching, log):
-            counted[row] = chosen = _choose(row, graded, matching, best, log)
+        decided = [name for name in names if matching.codes[name] in rules.decided.chosen]
+        if decided:
+            replaced |= {name: decided[0] for name in names if name != decided[0]}
+            if has_points(hand_ins[decided[0]]):
+                counted[row] = hand_ins[decided[0]]
+        elif graded and row not in waiting and _is_one_student(row, graded, matching, log):
+            counted[row] = chosen = _choose(row, graded, matching, rules.best, log)
             replaced |= {other["name"]: chosen["name"] for other in graded if other is not chosen}
-    replaced |= _set_aside_ungraded(hand_ins, counted, matching, log)
+    undecided = {name: hand_in for name, hand_in in hand_ins.items() if name not in replaced}
+    replaced |= _set_aside_ungraded(undecided, counted, matching, log)
+    replaced |= dict.fromkeys(matching.ignored, "")
     return {**hand_ins, **{name: hand_ins[name] | {"replaced_by": other} for name, other in replaced.items()}}, counted
 
 
 def _is_one_student(row: int, graded: Sequence[Entry], matching: Matching, log: Log) -> bool:
-    if len({matching.matches[hand_in["name"]].student for hand_in in graded}) == 1:
+    answered = {matching.fingerprints[hand_in["name"]]: hand_in["name"] for hand_in in graded if not is_blank(hand_in)}
+    if len({matching.matches[name].student for name in answered.values()}) <= 1:
         return True
-    both = " and ".join(visible(hand_in["name"], 120) for hand_in in graded)
-    detail = (
-        f"{both}: these hand-ins match the same student, so none counts yet; set aside each one that should not count "
-        'with `owners."NAME" = ""` in the work\'s entry, where NAME is its file or folder.'
-    )
+    both = " and ".join(visible(name, 120) for name in answered.values())
+    detail = f"{both}: these hand-ins match the same student, so none counts until you decide which one does."
     log.doubts.raise_doubt("whose", [row], detail)
     return False
 
 
 def _when(hand_in: Entry, matching: Matching) -> float:
-    time = matching.origins[hand_in["name"]].time
-    return time.timestamp() if time else 0
+    return matching.timeline.order[hand_in["name"]]
 
 
 def _choose(row: int, graded: Sequence[Entry], matching: Matching, best: bool, log: Log) -> Entry:

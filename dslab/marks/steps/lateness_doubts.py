@@ -7,7 +7,7 @@ Every function here yields doubts about hand-ins, and `raise_lateness_doubts` fi
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from dslab.marks.lateness import Deadline, days_late, is_late_by
 from dslab.marks.platforms.lists import TableDoubt, Target, information
@@ -34,7 +34,7 @@ def raise_lateness_doubts(
         doubts = [
             *_extension_doubts(lateness, deadline, matching),
             *_stale_times(hand_ins, lateness, deadline, matching, rules),
-            *_missing_times(hand_ins, lateness, matching),
+            *_missing_times(hand_ins, lateness, at_stake, matching),
             *_marked_late(lateness, at_stake),
             *deadline_doubts(deadline, lateness),
             *_unread_extensions(hand_ins, deadline, matching),
@@ -95,9 +95,9 @@ def _extension_doubts(lateness: Lateness, deadline: Deadline, matching: Matching
 def _stale_times(
     hand_ins: Mapping[str, Entry], lateness: Lateness, deadline: Deadline, matching: Matching, rules: Rules
 ) -> Iterator[TableDoubt]:
-    """Moodle's files and their times are downloaded separately, so one of the two may be out of date."""
-    for name in (name for name in hand_ins if name in lateness.times):
-        hand_in, time, called = hand_ins[name], lateness.times[name], matching.called(name)
+    """A file that is no kept attempt has only its latest time, and one of the two may be out of date."""
+    for name in sorted((hand_ins.keys() & lateness.measured) - {*matching.timeline.times, *lateness.decided}):
+        hand_in, time, called = hand_ins[name], lateness.measured[name], matching.called(name)
         if not matching.origins[name].time and rules.history.has_old_time(hand_in, time):
             detail = (
                 f"{called}: the file has changed, but its submission time is still {time:%Y-%m-%d %H:%M}, so its "
@@ -117,13 +117,16 @@ def _stale_times(
             yield information(f"{said}, which is late; if you allowed a second attempt, grant an extension.")
 
 
-def _missing_times(hand_ins: Mapping[str, Entry], lateness: Lateness, matching: Matching) -> Iterator[TableDoubt]:
+def _missing_times(
+    hand_ins: Mapping[str, Entry], lateness: Lateness, at_stake: Collection[str], matching: Matching
+) -> Iterator[TableDoubt]:
     """Canvas gives no times either, but it says which hand-ins are late."""
     unknown = [
         name
         for name, hand_in in hand_ins.items()
         if name not in lateness.times and matching.origins[name].platform != "canvas"
         if not hand_in.get("problem") and matching.matches[name].rows
+        if "replaced_by" not in hand_in or name in at_stake
     ]
     if not unknown:
         return
@@ -142,7 +145,9 @@ def _marked_late(lateness: Lateness, at_stake: Iterable[str]) -> Iterator[TableD
 
 
 def _unread_extensions(hand_ins: Mapping[str, Entry], deadline: Deadline, matching: Matching) -> Iterator[TableDoubt]:
-    platforms = {matching.origins[name].platform for name, hand_in in hand_ins.items() if "late" in hand_in}
+    counting = [hand_in for hand_in in hand_ins.values() if "replaced_by" not in hand_in]
+    penalised = [hand_in["name"] for hand_in in counting if hand_in.get("late", {}).get("penalty")]
+    platforms = {matching.origins[name].platform for name in penalised}
     if platforms - {"moodle", "canvas"} and deadline.penalty and not deadline.extensions:
         yield information(
             "extensions granted on the platform are not read from its download; if there are any, add them to the "
@@ -154,10 +159,18 @@ def _disputes(
     hand_ins: Mapping[str, Entry], lateness: Lateness, deadline: Deadline | None, matching: Matching
 ) -> Iterator[TableDoubt]:
     """A deadline is typed both here and on the platform, so the two may disagree about who is late."""
+    listed_times = matching.roster.times()
+
+    def is_listed(name: str) -> bool:
+        """The platform's verdict is about the last upload."""
+        theirs = [listed_times[row] for row in matching.matches[name].rows if row in listed_times]
+        is_earlier = name in matching.timeline.times and bool(theirs) and lateness.times.get(name) not in theirs
+        return not is_earlier and name not in lateness.decided
+
     disputed = {
         name: words
         for name, hand_in in hand_ins.items()
-        if not hand_in.get("problem") and not hand_in.get("total_by_hand")
+        if not hand_in.get("problem") and not hand_in.get("total_by_hand") and is_listed(name)
         if (words := _disputed_lateness(name, lateness, deadline, matching))
     }
     if not disputed:

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import combinations_with_replacement, islice
 
+from dslab.marks.identity.fingerprints import code_for, fingerprint_of
 from dslab.marks.identity.history import History
+from dslab.marks.identity.kept_attempts import platforms_name
 from dslab.marks.platforms.canvas import with_canvas_users
 from dslab.marks.platforms.headings import key, plain
 from dslab.marks.platforms.lists import Scope, Target
@@ -17,6 +19,7 @@ from dslab.marks.platforms.origins import Origin, origins
 from dslab.marks.platforms.roster import Match, Roster
 from dslab.marks.results import ANOTHERS_EXAM, Entry
 from dslab.marks.steps.rules import Rules
+from dslab.marks.steps.timeline import Timeline, TimelineMaker
 from dslab.marks.text import visible
 
 _WORD = re.compile(r"[^\W\d_]+|\d+")
@@ -30,6 +33,8 @@ class Matching:
 
     Attributes:
         names_by_key: the hand-ins' names, by the key of each name that they have or once had.
+        codes: by hand-in, what a decision calls it. One student's identical hand-ins have the same code.
+        ignored: the hand-ins that a decision has set aside.
     """
 
     roster: Roster
@@ -37,6 +42,10 @@ class Matching:
     matches: Mapping[str, Match]
     names_by_key: Mapping[str, str]
     history: History
+    codes: Mapping[str, str] = field(default_factory=dict)
+    fingerprints: Mapping[str, str] = field(default_factory=dict)
+    ignored: Collection[str] = ()
+    timeline: Timeline = field(default_factory=Timeline)
 
     @cached_property
     def claims(self) -> dict[int, list[str]]:
@@ -67,11 +76,29 @@ class Matching:
         """Return the hand-in that has or had this name, or "" if there is none."""
         return text if text in self.matches else self.names_by_key.get(key(text), "")
 
+    def attempts_called(self, name: str) -> tuple[str, ...]:
+        """Return the hand-ins that have had this one's name in a download."""
+        return tuple(self._by_platforms_name[platforms_name(name)])
+
+    @cached_property
+    def _by_platforms_name(self) -> dict[str, list[str]]:
+        names = defaultdict(list)
+        for name in self.matches:
+            names[platforms_name(name)].append(name)
+        return names
+
+    def with_code(self, code: str) -> list[str]:
+        """Return the hand-ins with this code, and the copies of them that teammates have uploaded."""
+        names = [name for name in self.codes if self.codes[name] == code]
+        rows = [row for name in names for row in self.matches[name].rows]
+        theirs = {name for row in rows for name in self.claims.get(row, ())}
+        return sorted({*names, *(name for name in theirs if self.fingerprints[name] == self.fingerprints[names[0]])})
+
     def find(self, text: str) -> Target | None:
         """Return whom a name in one of the lecturer's tables stands for: a hand-in, a student or a team."""
         listed, hand_in = self.roster.find([text]), self.hand_in_called(text)
         if hand_in and not self._is_one_member(listed, hand_in):
-            return Target((hand_in,))
+            return Target(self.attempts_called(hand_in))
         rows = listed or self.history.rows(text, self.roster)
         if len(rows) == 1:
             names = tuple(self.claims.get(rows[0], ()))
@@ -120,22 +147,37 @@ class Matching:
         return replace(self, roster=roster, matches=matches)
 
 
-def match_students(results: Sequence[Entry], roster: Roster, history: History) -> tuple[Matching, dict[str, Entry]]:
+def match_students(results: Sequence[Entry], roster: Roster, rules: Rules) -> tuple[Matching, dict[str, Entry]]:
     """Return the matching, and the hand-ins by name. An exam that was written for somebody else loses its points."""
-    results = with_canvas_users(results, roster)
+    results, history = with_canvas_users(results, roster), rules.history
     sources = origins(results)
     hand_ins = {hand_in["name"]: hand_in for hand_in in sorted(results, key=lambda hand_in: hand_in["name"])}
     matches = {name: _match(hand_in, sources[name], roster, history) for name, hand_in in hand_ins.items()}
     for name, hand_in in hand_ins.items():
         if "written_for" in hand_in:
             hand_ins[name], matches[name] = _for_its_owner(hand_in, matches[name], roster.find(hand_in["written_for"]))
-    matching = Matching(roster, sources, matches, _names_by_key(hand_ins, sources, roster, history), history)
+    fingerprints = {name: fingerprint_of(hand_in) for name, hand_in in hand_ins.items()}
+    codes = {name: code_for(sources[name].student, fingerprints[name]) for name in hand_ins}
+    ignored = _ignored(codes, rules)
+    timeline = TimelineMaker(hand_ins, rules, ignored).make(sources, matches, roster)
+    for name in ignored:
+        matches[name], roster.owners[name] = matches[name]._replace(rows=[], clear=True), []
+    names_by_key = _names_by_key(hand_ins, sources, roster, history)
+    matching = Matching(roster, sources, matches, names_by_key, history, codes, fingerprints, ignored, timeline)
     misread = {  # a group's name may end as "never_late" does, whereas Canvas writes capitals
         name: replace(origin, late=False)
         for name, origin in sources.items()
         if matching.is_canvas_group(name) and "_LATE_" not in origin.prefix
     }
     return replace(matching, origins=sources | misread), hand_ins
+
+
+def _ignored(codes: Mapping[str, str], rules: Rules) -> set[str]:
+    """Return the hand-ins that are ignored themselves, or that came only in ignored downloads."""
+    named = set(rules.decided.ignored)
+    ignored = {name for name, code in codes.items() if code in named}
+    ignored |= {attempt.name for attempt in rules.attempts.attempts if named.issuperset(attempt.downloads)}
+    return ignored & codes.keys()
 
 
 def _match(hand_in: Entry, origin: Origin, roster: Roster, history: History) -> Match:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections import defaultdict
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
@@ -19,7 +20,9 @@ class Lateness:
     """When the hand-ins came and were due, each by its name.
 
     Attributes:
-        times: when it came, if that is known.
+        measured: when it came, if a download says so.
+        times: the time that counts: that of the first upload of the same answers, or the one that was decided.
+        decided: those with such a decision.
         granted: its own deadline in Moodle's worksheet; None if that could not be read.
         extended: its own deadline, from Moodle or from the lecturer.
         days: how many days late it is. One that is only marked as late, without a time, has one day.
@@ -28,6 +31,7 @@ class Lateness:
         late_days: as in `Rules`.
     """
 
+    measured: dict[str, datetime]
     times: dict[str, datetime]
     granted: dict[str, datetime | None]
     extended: dict[str, datetime] = field(default_factory=dict)
@@ -35,6 +39,7 @@ class Lateness:
     unclear: list[str] = field(default_factory=list)
     table_doubts: list[TableDoubt] = field(default_factory=list)
     late_days: Mapping[int, int] = field(default_factory=dict)
+    decided: Collection[str] = ()
 
 
 def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: Rules, log: Log) -> Lateness:
@@ -44,7 +49,7 @@ def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: R
         GradebookError: a table of extensions can't be meant as it is.
     """
     if not (deadline := rules.deadline):
-        return Lateness(dict(rules.times), dict(rules.granted))
+        return Lateness(dict(rules.times), dict(rules.times), dict(rules.granted))
     own, lines, table_doubts = extended(deadline, matching.scope(rules))
     log.lines.extend(lines)
     granted = _granted_in_moodle(matching, rules.granted)
@@ -55,10 +60,28 @@ def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: R
                 table_doubts.append(TableDoubt("extensions", (Target((name,)),), detail))
             own[name] = until
             log.lines.append(f"{matching.called(name)}: due {until:%Y-%m-%d %H:%M}, as granted in Moodle")
-    times = _times(hand_ins, matching, rules.times)
-    days = {name: _days(deadline, times.get(name), own.get(name), matching.origins[name].late) for name in hand_ins}
+    measured = _times(hand_ins, matching, rules.times)
+    times, marked_late = _of_first_uploads(measured, matching)
+    decided = {name: time for code, time in rules.decided.times.items() for name in matching.with_code(code)}
+    times |= {name: time or deadline.due for name, time in decided.items()}
+    days = {name: _days(deadline, times.get(name), own.get(name), name in marked_late) for name in hand_ins}
     unclear = [name for name in hand_ins if days[name] and name in granted and not granted[name] and name not in own]
-    return Lateness(times, granted, own, days | dict.fromkeys(unclear, 0), unclear, table_doubts, rules.late_days)
+    days |= dict.fromkeys(unclear, 0)
+    return Lateness(measured, times, granted, own, days, unclear, table_doubts, rules.late_days, decided.keys())
+
+
+def _of_first_uploads(measured: Mapping[str, datetime], matching: Matching) -> tuple[dict[str, datetime], set[str]]:
+    """Return the times, and what Canvas calls late. Answers that are uploaded again become no later by that."""
+    alike = defaultdict(list)
+    for name, match in matching.matches.items():
+        alike[match.student, matching.fingerprints[name]].append(name)
+    times, marked_late = dict(measured), set()
+    for names in alike.values():
+        if known := [measured[name] for name in names if name in measured]:
+            times |= dict.fromkeys(names, min(known, key=datetime.timestamp))
+        if all(matching.origins[name].late for name in names):
+            marked_late.update(names)
+    return times, marked_late
 
 
 def _granted_in_moodle(matching: Matching, earlier: Mapping[str, datetime | None]) -> dict[str, datetime | None]:
@@ -80,6 +103,9 @@ def _times(hand_ins: Mapping[str, Entry], matching: Matching, earlier: Mapping[s
         match = matching.matches[name]
         known = [matching.origins[name].time, *(listed.get(row) for row in match.rows if match.clear)]
         known += map(times.get, [name, *reversed(hand_in.get("earlier_names", []))])
+        if name in matching.timeline.times:
+            known = [matching.timeline.times[name]]
+            times.pop(name, None)
         if time := next(filter(None, known), None):
             times[name] = time
     return times

@@ -6,8 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from dslab.marks.lateness import with_penalty
 from dslab.marks.overrides import sum_text
-from dslab.marks.results import Entry
-from dslab.marks.steps.attempts import is_blank
+from dslab.marks.results import Entry, is_blank
 from dslab.marks.steps.log import Log
 from dslab.marks.steps.matching import Matching
 from dslab.marks.steps.measuring import Lateness

@@ -54,7 +54,7 @@ class Reviews:
             if best or "replaced_by" not in hand_in:
                 for kind, detail in self._doubts[name]:
                     self._log.doubts.raise_doubt(kind, rows, detail)
-            if "replaced_by" in hand_in:
+            if hand_in.get("replaced_by"):
                 for title in sorted(_reviewed(hand_in) - _reviewed(hand_ins[hand_in["replaced_by"]])):
                     detail = f"{visible(name, 120)}: the tutor's mark for {title} is for a replaced attempt."
                     self._log.doubts.raise_doubt("rule", rows, detail)

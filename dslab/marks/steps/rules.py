@@ -5,10 +5,38 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
+from typing import NamedTuple
 
 from dslab.marks.identity.history import History
+from dslab.marks.identity.kept_attempts import KeptAttempts
 from dslab.marks.lateness import Deadline
 from dslab.marks.platforms.tables import Rows
+
+
+class DecidedMark(NamedTuple):
+    """The points that the lecturer has decided for one exercise of the attempt with this code."""
+
+    code: str
+    where: str
+    exercise: str
+    points: float
+    remark: str
+
+
+@dataclass(frozen=True)
+class Decided:
+    """The decisions that are about attempts, which they name by their codes.
+
+    Attributes:
+        ignored: attempts and downloads.
+        chosen: attempts that count in place of the student's others.
+        times: when an attempt came; None if it was on time.
+    """
+
+    ignored: Collection[str] = ()
+    chosen: Collection[str] = ()
+    times: Mapping[str, datetime | None] = field(default_factory=dict)
+    marks: Sequence[DecidedMark] = ()
 
 
 @dataclass(frozen=True)
@@ -28,6 +56,7 @@ class Rules:
         earlier_strikes: those of `strike` that the last export had.
         new_tables: those that no export has used. One that may mean something else is refused, not held.
         late_days: by row, how many days of lateness cost a student nothing.
+        extra_points: by how much a mark may exceed the work's maximum.
     """
 
     marks: Sequence[tuple[str, Rows]] = ()
@@ -46,3 +75,6 @@ class Rules:
     earlier_strikes: Collection[str] = ()
     new_tables: Collection[str] = ()
     late_days: Mapping[int, int] = field(default_factory=dict)
+    extra_points: float = 0
+    attempts: KeptAttempts = field(default_factory=KeptAttempts)
+    decided: Decided = field(default_factory=Decided)

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from dslab.marks.holds.doubts import Doubt
-from dslab.marks.results import Entry
-from dslab.marks.steps.attempts import is_blank
+from dslab.marks.results import Entry, is_blank
 from dslab.marks.steps.matching import Matching
 from dslab.marks.text import visible
 

@@ -1,0 +1,116 @@
+"""Adds the attempts in a platform's download to those that the reports keep, and never replaces any.
+
+Moodle's and Canvas's downloads have only each student's last upload, which may be blank, worse or late.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from dslab.common.outputs import Output
+from dslab.grading.reading.discovery import Found
+from dslab.grading.reading.handed_in import Copy, Reader, copy_of
+from dslab.marks.identity.fingerprints import code_for, former_fingerprint
+from dslab.marks.identity.kept_attempts import FOLDER, Attempt, KeptAttempts, KeptDownload, later_name, platforms_name
+from dslab.marks.platforms.origins import Origin, origins
+from dslab.marks.results import Submission
+from dslab.services.confined import MachineError
+
+
+def note_contents(found: Sequence[Found], about: Mapping[str, Submission], reader: Reader) -> None:
+    """Add each hand-in's fingerprint to `about`."""
+    for hand_in in found:
+        with suppress(MachineError):  # grading will say so
+            about[hand_in.name]["content"] = copy_of(hand_in, reader).content
+
+
+def found_in(reports: Path, attempt: Attempt) -> Found:
+    """Return a kept attempt in the form that the graders take."""
+    return Found(attempt.name, reports / FOLDER / f"{attempt.file}.ipynb", attempt.problem, is_kept=True)
+
+
+class Keeper:
+    """Takes one download into a folder of reports.
+
+    Args:
+        before: the hand-ins of results.json. Those of an earlier edition have a result, but no attempt.
+    """
+
+    def __init__(self, out: Output, kept: KeptAttempts, before: Sequence[Mapping[str, Any]]) -> None:
+        self._out, self._kept = out, kept
+        self._by_name = {attempt.name: attempt for attempt in kept.attempts}
+        self._by_file = {attempt.file: attempt for attempt in kept.attempts}
+        self._results = {old["name"]: old for old in before if old["name"] not in self._by_name}
+
+    def take_in(self, found: Sequence[Found], about: Mapping[str, Submission], reader: Reader) -> dict[str, Attempt]:
+        """Keep the hand-ins that come from a platform, and return their attempts by their names in the download."""
+        sources = origins([{"name": name, **known} for name, known in about.items()])
+        attempts: dict[str, Attempt] = {}
+        for hand_in in (hand_in for hand_in in found if sources[hand_in.name].platform):
+            with suppress(MachineError):  # grading will say so
+                copy = copy_of(hand_in, reader)
+                known = about[hand_in.name] | {"content": copy.content}
+                attempts[hand_in.name] = attempt = self._attempt(hand_in.name, sources[hand_in.name], known)
+                self._write(attempt, copy)
+                self._follow_renaming(hand_in.name, sources[hand_in.name])
+        if attempts:
+            self._note_download([hand_in for hand_in in found if hand_in.name in attempts], list(attempts.values()))
+        return attempts
+
+    def _attempt(self, name: str, origin: Origin, about: Submission) -> Attempt:
+        """Return the attempt with these answers, which is new unless the student has uploaded them before."""
+        # Gradescope's groups can change, and Moodle may write a student's name anew.
+        upload = name if origin.platform in ("gradescope", "canvas") else origin.student
+        file = hashlib.sha256(ascii((upload, str(origin.time), about["content"])).encode()).hexdigest()[:16]
+        if file not in self._by_file:
+            old = self._results.get(name)
+            is_other = old is not None and old.get("content") != about["content"] and not former_fingerprint(old, about)
+            own_name = later_name(name, code_for(file)) if is_other or name in self._by_name else name
+            self._by_file[file] = self._by_name[own_name] = Attempt(own_name, about, file)
+            self._kept.attempts.append(self._by_file[file])
+        self._by_file[file].about = about
+        return self._by_file[file]
+
+    def _write(self, attempt: Attempt, copy: Copy) -> None:
+        attempt.problem = copy.problem
+        for ending, data in ((".ipynb", copy.notebook), (".json", copy.files)):
+            name = f"{FOLDER}/{attempt.file}{ending}"
+            if data and not (self._out.path / name).exists():
+                self._out.write(name, data)
+
+    def _follow_renaming(self, name: str, origin: Origin) -> None:
+        """Give all of a student's attempts the name that Moodle has now, so that its worksheet still matches them."""
+        if origin.platform != "moodle" or not origin.number:
+            return
+        number = f"_{origin.number}_assignsubmission_"
+        for other in self._kept.attempts:
+            _, has_number, rest = other.name.partition(number)
+            renamed = name.partition(number)[0] + number + rest
+            if has_number and renamed != other.name and self._by_name.get(renamed, other) is not other:
+                renamed = later_name(platforms_name(renamed), code_for(other.file))
+            if has_number and renamed != other.name:
+                del self._by_name[other.name]
+                other.name, self._by_name[renamed] = renamed, other
+
+    def _note_download(self, found: Sequence[Found], attempts: Sequence[Attempt]) -> None:
+        paths = {(hand_in.upload or hand_in).path for hand_in in found}
+        saved = max(self._saved(path) for path in paths)
+        code = self._kept.last = code_for(sorted({attempt.file for attempt in attempts}))
+        name = next(iter(paths)).name if len(paths) == 1 else "a folder"
+        download = self._kept.downloads.setdefault(code, KeptDownload(name, saved))
+        download.saved = max(download.saved, saved)
+        for attempt in attempts:
+            attempt.downloads = sorted({*attempt.downloads, code})
+
+    def _saved(self, path: Path) -> float:
+        path = next(above for above in (path, *path.parents) if above.exists())  # it may lie in a zip
+        modified = path.stat().st_mtime
+        if not path.is_file() or path.suffix.lower() != ".zip":
+            return modified
+        with path.open("rb") as file:
+            digest = hashlib.file_digest(file, "sha256").hexdigest()[:16]
+        return self._kept.zips.setdefault(digest, modified)
