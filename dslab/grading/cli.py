@@ -237,7 +237,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         if download and download.add_reports and not graded.stopped:  # first, since the front page links to them
             download.add_reports(downloaded, out, download.is_whole_class)
         archives = write_reports(assignment, results + kept, out, isolation=confinement.isolation(layers),
-                                 seconds=graded.seconds, waiting=waiting, export_follows=options.export_follows)
+                                 seconds=graded.seconds, waiting=waiting,
+                                 export_follows=options.export_follows and not graded.stopped)
     if not download:
         _print_points(graded)
     for name, why in sorted(graded.unmarked.items()):

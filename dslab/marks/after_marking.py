@@ -6,10 +6,12 @@ from collections.abc import Iterator
 from typing import Any
 
 from dslab.common.outputs import Output, OutputError
+from dslab.marks.assignment import total
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Final, Held
 from dslab.marks.items import Item, items_csv, items_of, mean_of
+from dslab.marks.mark_rows import ADJUSTMENT, PENALTY, rows_of
 from dslab.marks.platforms.tables import csv_text, no_formula
 from dslab.marks.report_pages import TEMPLATES, page_from
 from dslab.marks.text import visible
@@ -31,9 +33,9 @@ def _students(settled: Settled, questions: Questions) -> Rows:
         lacking = "open" if isinstance(mark, Held) else "not marked"
         cells = [lacking if points.get(name, "") is None else points.get(name, "") for name in questions]
         if isinstance(mark, Final):
-            penalty = hand_in.get("late", {}).get("penalty", 0)
-            other = round(mark.points + penalty - sum(filter(None, points.values())), 6)
-            yield [*who, mark.points, *cells, other or "", -penalty or ""]
+            rows = rows_of(hand_in)
+            other, penalty = (total(row.points for row in rows if row.kind == kind) for kind in (ADJUSTMENT, PENALTY))
+            yield [*who, mark.points, *cells, other or "", penalty or ""]
         elif isinstance(mark, Held):
             yield [*who, "held", *cells, "", ""]
         else:

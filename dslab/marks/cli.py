@@ -14,6 +14,9 @@ from dslab.common.arguments import Parser
 from dslab.common.decoding import encode
 from dslab.common.outputs import Output, OutputError, check_file, write_file
 from dslab.marks.after_marking import FILES, write_after_marking
+from dslab.marks.decisions.decider import Decider, upgrade_from
+from dslab.marks.decisions.questions import ask
+from dslab.marks.decisions.sheet import FILE as DECISIONS
 from dslab.marks.export_record import FILE, Export, hold_waiting, unrecorded
 from dslab.marks.file_names import file_names
 from dslab.marks.front_page import Overview, count_unmarked, front_page_in, write_front_page
@@ -206,13 +209,18 @@ def _upload(options: argparse.Namespace, export: Export, book: Book,
         comparison = Comparison(uploads_of(export, book.roster), Rulings())
         comparison.uploads.is_foreign = is_other_worksheet(book.roster, results)
         comparison.uploads.read([], download)
-        settled = settle(hand_ins, book.roster, export.to_apply(assignment, options.column), comparison.excused)
+        upgrade = None if export.sheet.has_record else upgrade_from(export.last, book.roster, {})
+        decider = Decider(export.sheet, "", book.roster, export.history, upgrade)
+        settled = decider.settle(hand_ins, export.to_apply(assignment, options.column), comparison.excused)
         hold_waiting(settled, waiting)
         for name, note in ({} if export.last else unrecorded(out.path, list(settled.entries.values()))).items():
             settled.doubts.raise_doubt("lost", settled.matches[name].rows, note)
         raise_unassigned(settled, comparison.uploads.newest.unassigned)
+        decider.note_facts(settled)
+        decider.close(settled, settled.most, extra_points=0)
         export.raise_doubts(settled, hand_ins)
         comparison.settle(settled)
+        ask(decider, settled)
     uploaded = {at for at, row in rows.items() if row in comparison.to_upload}
     is_compared = bool(export.last) or comparison.uploads.platform is not None
     place = fill(book, column, settled, uploaded if is_compared else None)
@@ -231,7 +239,7 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     filled_text, settled, comparison = _upload(options, export, Book(text, book["name"]), out)
     content = encode(filled_text, encoding) if filled_text else b""
     others = [out.path / name for name in (FILE, "grades.csv", *(f"{one}-feedback.zip" for one in PLATFORMS))]
-    others += [out.path / name for name in (*FILES, front_page_in(out.path).name)]
+    others += [out.path / name for name in (DECISIONS, *FILES, front_page_in(out.path).name)]
     check_file(options.out, inputs=inputs, others=others, receipt=True, ours=lambda file: (
         file.stat().st_size == len(content) and file.read_bytes() == content))
     out.check([FILE, RECORD])
@@ -243,6 +251,8 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     caution = _DOWNLOAD_AGAIN if upload and comparison.is_unconfirmed else ""
     archives = _write_again(out, assignment, settled)
     comparison.uploads.save(out, content)
+    if failure := export.sheet.save():
+        settled.doubts.raise_doubt("output", (), failure)
     export.save(out, assignment, options.column, book, settled, upload)
     if upload:
         write_file(upload, content, inputs=inputs, receipt=True, private=True)
@@ -285,7 +295,7 @@ def main(argv: Sequence[str] | None = None, complete: Callable[[argparse.Namespa
         return 2
     overview = Overview(options.reports, list(settled.entries.values()), waiting, settled)
     print(*filter(None, [caution, *overview.without_held(lines)]), sep="\n", flush=True)
-    for line in as_lines(overview.reasons):
+    for line in as_lines(overview.reasons, [options.reports / DECISIONS]):
         print(line, file=sys.stderr)
     if page:
         print(f"report: {page}")

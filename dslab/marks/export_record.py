@@ -20,12 +20,14 @@ from copy import deepcopy
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timedelta
 from fnmatch import fnmatch
+from functools import cached_property
 from operator import itemgetter
 from pathlib import Path
 from typing import Any
 from zoneinfo import ZoneInfo
 
 from dslab.common.outputs import Output
+from dslab.marks.decisions.sheet import Sheet, sheet_in
 from dslab.marks.gradebook_rows import Rules, Settled, settle
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Excused, Final, Held
@@ -33,7 +35,6 @@ from dslab.marks.identity.history import History
 from dslab.marks.identity.kept_attempts import platforms_name, read_attempts
 from dslab.marks.lateness import Deadline
 from dslab.marks.manual_marks import is_begun, marks_files_in
-from dslab.marks.overrides import grounds
 from dslab.marks.platforms.headings import cell_of, key, number_of
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, Rows, read_bytes, read_rows, rows_in
@@ -149,6 +150,11 @@ class Export:
             raise ValueError
         self.history = History(last)
         self.last = last
+
+    @cached_property
+    def sheet(self) -> Sheet:
+        """The folder's decisions. Raises GradebookError."""
+        return sheet_in(self.folder)
 
     def is_superseded(self, worksheet: Path) -> bool:
         """Whether the last export was given another worksheet, and the semester file's has not changed since."""
@@ -325,15 +331,6 @@ class Export:
         return lines + [f"{visible(settled.roster.called(row), 120)}: {before[row]} before, {_shown(one)} now"
                         for row, one in now.items() if self.last and before[row] != _shown(one)]
 
-    def _grounds(self, settled: Settled) -> dict[int, dict[str, str]]:
-        """By row, each total and bonus with what the checks gave when an export first had it."""
-        earlier: dict[int, dict[str, str]] = {}
-        for student in self.last.get("students", ()):
-            if student.get("grounds") and len(rows := settled.roster.find(student[part] for part in _KNOWN_BY)) == 1:
-                earlier[rows[0]] = student["grounds"]
-        return {row: {mark: earlier.get(row, {}).get(mark, now) for mark, now in grounds(hand_in).items()}
-                for row, hand_in in settled.counted.items() if "added" in hand_in}
-
     def raise_doubts(self, settled: Settled, results: Sequence[Entry] | None = None) -> None:
         """Gives a class the doubts that only the last export can tell. `results` default to those of results.json."""
         settled.doubts.extend(self.doubts)
@@ -344,14 +341,6 @@ class Export:
             for student in (student for student in self.last["students"] if "lost" in student["held"]):
                 rows = settled.roster.find(student[part] for part in _KNOWN_BY)
                 settled.doubts.raise_doubt("lost", _without_total(settled, rows))
-        # A total or a bonus may be older than a new hand-in, a repaired check or a struck-out one.
-        for row, then in self._grounds(settled).items():
-            for mark, now in grounds(settled.counted[row]).items():
-                if now != then[mark] and row not in settled.excused:
-                    settled.doubts.raise_doubt("regraded", [row], (
-                        f"{visible(settled.roster.display_name(row), 120)}: the {visible(mark, 200)} was decided when "
-                        f"the checks awarded {then[mark]}, but they now award {now}; delete it, or change its reason "
-                        "to confirm it."))
 
     def _affected(self, table: dict[str, str], settled: Settled, results: Sequence[Entry]) -> list[int]:
         """The rows whose marks would differ with an edited table. If it is unusable, those that rely on its copy."""
@@ -381,14 +370,11 @@ class Export:
         with (self.folder / "results.json").open("rb") as file:
             results = hashlib.file_digest(file, "sha256").hexdigest()
         rules = asdict(self.rules) | {"late_penalty": self.rules.late_penalty or 0}
-        students = dict(zip(settled.roster.students, _students(settled), strict=True))
-        for row, marks in self._grounds(settled).items():
-            students[row]["grounds"] = marks
         if self.semester:
             self.semester |= {"semester": self._source(self.semester["semester"])}
         out.write(FILE, json.dumps({
             "schema": SCHEMA, "assignment": assignment, "max_points": settled.most, "results_sha256": results,
-            "column": column, "gradebook": gradebook, "rules": rules, "students": list(students.values()),
+            "column": column, "gradebook": gradebook, "rules": rules, "students": _students(settled),
             "weekly": self.finds_marks, "flags": asdict(self.flags), **self.semester,
             "filled": self._source(filled_file) if filled_file else "",
             "history": self.history.to_store(settled.hand_ins, settled.measured, settled.matching.timeline.listed),

@@ -14,7 +14,8 @@ from pathlib import Path
 from typing import Any, cast
 
 from dslab.common.outputs import Output, record_of
-from dslab.marks.export_record import COPIES, Export, student_ids
+from dslab.marks.decisions.sheet import FILE as DECISIONS
+from dslab.marks.export_record import COPIES, FILE, Export
 from dslab.marks.file_names import file_names
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.class_holds import is_placeholder
@@ -22,6 +23,7 @@ from dslab.marks.holds.doubt_list import STYLE, Reason, reasons_of, resemblances
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Excused, Final, Held, Outcome, mark_in
 from dslab.marks.identity.display_names import DisplayNames
+from dslab.marks.identity.kept_attempts import KeptAttempts
 from dslab.marks.marking.answers import answers_in
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student
@@ -37,6 +39,7 @@ Data = dict[str, Any]
 
 SMALLEST_CLASS = 4  # in a smaller one, it says little about a check that all fail it
 RARELY_PASSED = 0.1  # as a share of the class
+_BINS = 5
 _ABOUT_FILES = (
     (
         "is_unknown",
@@ -140,20 +143,29 @@ def _hard_checks(rows: HandIns) -> Iterator[tuple[str, int, int]]:
             yield title, sum(passed), len(passed)
 
 
+def _downloads(settled: Settled | None) -> Iterator[Data]:
+    """Yields the kept downloads, oldest first."""
+    kept = settled.rules.attempts if settled else KeptAttempts()
+    counts = Counter(code for attempt in kept.attempts for code in attempt.downloads)
+    for code, download in sorted(kept.downloads.items(), key=lambda item: item[1].saved):
+        yield {"code": code, "name": download.name, "files": counts[code]}
+
+
+def _distribution(rows: HandIns) -> list[Data]:
+    """Returns how many final marks lie in each fifth of the maximum."""
+    final = [row for row in rows if row["state"] == "final" and row.get("max_points")]
+    fifths = Counter(min(_BINS - 1, int(_BINS * row["total"] / row["max_points"] + 1e-9)) for row in final)
+    width = 100 // _BINS
+    bins = [{"from": place * width, "to": (place + 1) * width, "count": fifths[place]} for place in range(_BINS)]
+    return bins if len(final) >= SMALLEST_CLASS else []
+
+
 def _reasons_without_class(rows: Sequence[Data], doubts: Doubts) -> list[Reason]:
-    """Returns the list before any export. Hand-ins stand for students then, under their names in grades.csv."""
-    ids = student_ids(cast("Sequence[Entry]", rows))
+    """Returns the list before any export. Hand-ins stand for students then."""
     for place, row in enumerate(rows):
         for kind in row["reasons"] if row["state"] == "held" else ():
             doubts.raise_doubt(kind, [place])
-    return reasons_of(doubts, lambda place: rows[place]["label"], lambda place: ids[rows[place]["name"]])
-
-
-def _reasons_of_class(settled: Settled) -> list[Reason]:
-    """Returns the list of an export. The semester file knows students as its class list does, not as the gradebook."""
-    course, places = settled.moved_from or (settled.roster, {})
-    rows = {place: row for row, place in places.items()}
-    return reasons_of(settled.doubts, settled.roster.display_name, lambda place: course.called(rows.get(place, place)))
+    return reasons_of(doubts, lambda place: rows[place]["label"])
 
 
 def _about_files(folder: Path, rows: Sequence[Data]) -> Iterator[Doubt]:
@@ -212,7 +224,10 @@ class Overview:
     @cached_property
     def reasons(self) -> list[Reason]:
         """The list of doubts."""
-        found = _reasons_of_class(self._settled) if self._settled else _reasons_without_class(self.rows, self.doubts)
+        if self._settled:
+            found = reasons_of(self.doubts, self._settled.roster.display_name)
+        else:
+            found = _reasons_without_class(self.rows, self.doubts)
         return [replace(reason, details=self._details(reason)) for reason in found]
 
     def _details(self, reason: Reason) -> list[str]:
@@ -262,6 +277,10 @@ def write_front_page(
         assignment=assignment,
         rows=rows,
         repeated=[row for row in rows if attempts[row.get("student")] > 1],
+        downloads=list(_downloads(settled)),
+        pages={row["label"]: row["page"] for row in rows if "page" in row and not row.get("replaced_by")},
+        distribution=_distribution(rows),
+        sheet=DECISIONS if (folder / DECISIONS).is_file() else "",
         hard_checks=list(_hard_checks(rows)),
         odd=_odd_rows(folder, rows, overview.names),
         missing_isolation=_missing_isolation(folder),
@@ -272,7 +291,7 @@ def write_front_page(
         has_semester="semester" in export.last,
         work=json.dumps(work or assignment, ensure_ascii=False),
         rules=export.rules,
-        is_outdated=not settled and any(f"{COPIES}/" in name for name in out.record.files),
+        is_outdated=not settled and (folder / FILE).exists(),
         filled=filled if is_for_upload else "",
         files={name for name in out.record.files if "/" not in name and (folder / name).is_file()},
         platforms=PLATFORMS,

@@ -123,7 +123,7 @@ def with_mark(hand_in: Entry, mark: Mark) -> tuple[Entry, str]:
         if before and (mark.kind == "grade" or (before + mark.points > most and mark.points > most / 4)):
             raise GradebookError(f"{mark.where}: this could mean {sum_text(before, mark.points, before + mark.points)} "
                                  f"or a new total of {mark.points:g}; {SAY_WHICH}")
-    entry: Data = {"points": mark.points, "remark": mark.remark, "given": mark.points}
+    entry: Data = {"points": mark.points, "remark": mark.remark} | _source(mark)
     if mark.kind == "total":
         entry |= {"points": mark.points - before, "now": mark.points}
         said = f"{points_text(before)} becomes {points_text(mark.points)}"
@@ -148,18 +148,9 @@ def with_entries(hand_in: Entry, entries: Sequence[Data]) -> Entry:
     return hand_in
 
 
-def grounds(hand_in: Entry) -> dict[str, str]:
-    """Returns each total and bonus of a hand-in in words, with what the checks that it is about give now."""
-    found, struck = {}, hand_in.get("struck_points", {})
-    for mark in hand_in.get("added", ()):
-        if "given" in mark and ("now" in mark or mark["given"] > 0):
-            kind = f"mark for {mark['title']}" if "title" in mark else "new total" if "now" in mark else "bonus"
-            remark = f' ("{mark["remark"]}")' if mark["remark"] else ""
-            checks = [check for check in hand_in.get("checks", ())
-                      if not by_hand(check) and ("checks" not in mark or check["id"] in mark["checks"])]
-            points = total(struck.get(check["id"], check["points"]) for check in checks)
-            found[f"{kind} of {points_text(mark['given'])}{remark}"] = points_text(points)
-    return found
+def _source(mark: Mark) -> Data:
+    """Only an adjustment has the amount that was "given", since the others are bound to their facts already."""
+    return {"origin": mark.origin} if mark.origin else {"given": mark.points}
 
 
 def _for_question(hand_in: Entry, mark: Mark, checks: list[Check]) -> tuple[Entry, str]:
@@ -186,7 +177,7 @@ def _for_question(hand_in: Entry, mark: Mark, checks: list[Check]) -> tuple[Entr
         hand_in = hand_in | {"points": total([points, change]), "checks": marked}
     else:
         hand_in = _with_entry(hand_in, {"points": change, "remark": mark.remark, "checks": ids, "before": before,
-                                        "title": title_of(checks), "now": now, "given": mark.points})
+                                        "title": title_of(checks), "now": now} | _source(mark))
     title = checks[0]["id"] if "page" in checks[0] else title_of(checks)  # a rubric's row is a whole sentence
     return hand_in, (f"{sum_text(points, change, hand_in['points'])} ({visible(title, 80)}: {points_text(now)} instead "
                      f"of {points_text(before)})")

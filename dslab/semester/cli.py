@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -13,12 +13,15 @@ from dslab.common.arguments import Parser
 from dslab.common.disk_space import why_no_room
 from dslab.common.outputs import Output, OutputError, make_folder, write_file
 from dslab.common.pasted import pasted_hint
+from dslab.marks.decisions.sheet import RECORD as DECISIONS_RECORD
+from dslab.marks.decisions.sheet import write_record
 from dslab.marks.file_names import file_names
 from dslab.marks.holds.doubt_list import as_lines
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.text import visible
 from dslab.semester import pages, tables
-from dslab.semester.final_upload import LAST_RUN, RECORDS, FinalUpload
+from dslab.semester.deciders import LAST_RUN
+from dslab.semester.final_upload import RECORDS, FinalUpload
 from dslab.semester.new_file import MODULE, new_file
 from dslab.semester.people import Class
 from dslab.semester.plan import Plan, read_plan
@@ -71,10 +74,17 @@ def _write_new(file: Path, notebooks: Path | None) -> None:
     print(f"created {file} and its folders in {file.parent / 'reports'}; put the class list next to the file")
 
 
+def _save_decisions(course: Class, folder: Path) -> Iterator[str]:
+    """Write each sheet of decisions, and yield a sentence for one that cannot be written."""
+    if not (folder / DECISIONS_RECORD).exists():
+        write_record(folder / DECISIONS_RECORD, {})  # so that these marks are not taken for an earlier edition's
+    yield from filter(None, (sheet.save() for sheet in course.sheets.values()))
+
+
 def _run(file: Path, folder: Path) -> None:
     """Nothing is written until all is read, and the record of the run comes last."""
     plan = read_plan(file)
-    inputs, course = _inputs(plan, file, folder), Class(plan.section, plan.folders)
+    inputs, course = _inputs(plan, file, folder), Class(plan.section, plan.folders, folder)
     scores = read_scores(plan, course)
     scores.doubts[""].extend(find_slips(plan, course, scores))
     marks = {row: mark_of(plan, {work: ones[row] for work, ones in scores.of.items()}, scores.bonuses.get(row, ()))
@@ -99,11 +109,13 @@ def _run(file: Path, folder: Path) -> None:
                 comparison.uploads.save(out)
             out.write(BOOK, book)
         out.write(SUMMARY, pages.instructor_page(plan, course, scores, marks, files, reasons, changes))
+        failures = list(_save_decisions(course, folder))
         out.write(RECORD, json.dumps(record) + "\n")
     if changes is not None:
         print(*["changed since the last run:", *map(visible, changes)] if changes
               else ["nobody's mark has changed since the last run"], sep="\n  ", flush=True)
-    for line in as_lines(reasons, page=SUMMARY):
+    sheets = [sheet.path for sheet in course.sheets.values() if sheet.has_open_rows]
+    for line in (*as_lines(reasons, sheets, page=SUMMARY), *failures):
         print(visible(line), file=sys.stderr)
     final = sum(mark.is_final for mark in marks.values())
     print(f"marks: {folder / MARKS} ({final} final, {len(marks) - final} provisional)")

@@ -14,13 +14,13 @@ from dslab.marks.uploads.comparison import ACCEPTED, Comparison, Rulings
 from dslab.marks.uploads.download import Download, mark_in
 from dslab.marks.uploads.old_records import cells_from_last_run
 from dslab.marks.uploads.record import RECORD, Cell, Uploads
+from dslab.semester.deciders import LAST_RUN
 from dslab.semester.people import Class
 from dslab.semester.plan import Decision, Plan
 from dslab.semester.platform import read_rulings
 from dslab.semester.sources import exact
 from dslab.semester.totals import Mark, mark_of, written
 
-LAST_RUN = "last-run.json"
 RECORDS = (RECORD, "export/platform-grades.json")  # of the totals, and of the grades
 
 
@@ -42,8 +42,6 @@ class FinalUpload:
             on_grades = Rulings(overrule=overruled, where=rulings.where, is_for_grades=True)
             grades = self._open(download._replace(place=for_grades), on_grades)
         doubts = Doubts()
-        for policy in plan.policies:
-            doubts.confirm(policy.kind, self.course.confirmed(policy, self.course.people))
         is_capped = is_moodles_gradebook(download.book)  # one total above 100 ends its whole import
         for row, mark in marks.items():
             if not mark.is_final or mark.total is None:

@@ -67,7 +67,7 @@ def reasons(course: Class, scores: Scores, marks: Marks, on_book: Sequence[Doubt
     by_work[""].extend(on_book)
     by_work[""].raise_doubt("no-total", [row for row, mark in marks.items() if mark.high is None])
     return holds_first([reason for work, doubts in by_work.items()
-                        for reason in reasons_of(doubts, course.shown, course.people.called, work)])
+                        for reason in reasons_of(doubts, course.shown, work)])
 
 
 def _close(plan: Plan, marks: Marks) -> list[Data]:

@@ -11,6 +11,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from dslab.marks.decisions.sheet import Sheet
 from dslab.marks.export_record import Export
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.identity.history import History
@@ -170,9 +171,14 @@ class Class:
         lines: how the list was read.
         paths: of the list and of the course's gradebook, resolved.
         doubts: on the names of those who have left. The exports in `folders` tell these from misspelt ones.
+        sheets: the files of decisions that have been opened, by their folders.
+        out: the folder of the final marks, if these are being made.
     """
 
-    def __init__(self, top: Section, folders: Mapping[Path, Sequence[tuple[Work, Source]]] | None = None) -> None:
+    def __init__(self, top: Section, folders: Mapping[Path, Sequence[tuple[Work, Source]]] | None = None,
+                 out: Path | None = None) -> None:
+        self.sheets: dict[Path, Sheet] = {}
+        self.out = out
         self._folders = folders or {}
         self.has_late_penalty = bool(top.number("late_penalty"))
         self.doubts: dict[str, Doubt] = {}
@@ -212,6 +218,10 @@ class Class:
         """The students who have the id that went with an earlier name."""
         listed = [Student(*book.person(row)) for history, book in self._numbered for row in history.rows(name, book)]
         return {row for student in listed for row in self.same({0: student}).values()}
+
+    def is_shared(self, folder: Path) -> bool:
+        """Whether several pieces of work count a folder of reports."""
+        return len(self._folders.get(folder.resolve(), ())) > 1
 
     def ever_listed(self) -> set[Student]:
         """The class, and everybody whom an export has known."""

@@ -14,13 +14,14 @@ from pathlib import Path
 from typing import Any
 
 from dslab.common.pasted import parse_toml, pasted_hint
-from dslab.marks.holds.doubt_kinds import KINDS, Effect
+from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.platforms.times import ZONE_HINT, read_deadline, read_time, zone_named
 from dslab.marks.text import some, visible
 
-_LATE = ("due", "late_penalty", "grace")
+_CANVAS_LATE = "canvas_late_is_one_day"
+_LATE = ("due", "late_penalty", "grace", _CANVAS_LATE)
 _RULINGS = ("accept", "overrule", "accept_all")
 _OF_COLUMN = (*_RULINGS, "column")  # of a folder of reports, they are about its column on the platform
 _OF_REPORTS = ("exercises", "worksheet", "owners", "marks", "extensions", "strike", "struck", "attempt", "rows_for",
@@ -31,9 +32,9 @@ _OF_RESIT = ("resit_of", "cap", "counts", "students")
 KEYS = {
     "": ("title", "class", "gradebook", "column", "grade_column", "late_penalty", "grace", "decimals", "pass", "close",
          "scale", "group", "work", "extension", "excused", "adjustment", "accept", "overrule", "time_zone",
-         "confirm", "late_days"),
+         "confirm", "late_days", _CANVAS_LATE),
     "group": ("name", "weight", "best", "minimum"),
-    "work": ("name", "weight", "group", "minimum", "teams", "part", *_OF_RESIT, *_SOURCE),
+    "work": ("name", "weight", "group", "minimum", "teams", "part", "extra_points", *_OF_RESIT, *_SOURCE),
     "part": ("name", *_SOURCE),
     "extension": ("student", "team", "work", "until", "days", "reason"),
     "excused": ("student", "team", "work", "reason"),
@@ -179,7 +180,7 @@ class Section:
 
 @dataclass(frozen=True)
 class Confirmation:
-    """A line such as confirm.unchecked = ["s3"]. Without `students` it is a policy, which covers everybody."""
+    """A line of an earlier edition, such as confirm.unchecked = ["s3"]. Without `students`, it covers everybody."""
 
     kind: str
     students: list[str] | None
@@ -199,6 +200,7 @@ class Source:
     time_zone: str
     due_doubts: list[tuple[str, datetime]]
     confirmations: list[Confirmation]
+    canvas_late_is_one_day: bool
 
 
 @dataclass(eq=False)
@@ -211,6 +213,11 @@ class Work:
     minimum: Fraction | None
     sources: list[Source]
     resit: Work | None = None
+
+    @property
+    def extra_points(self) -> float:
+        """By how much a mark may exceed the maximum."""
+        return float(self.section.number("extra_points") or 0)
 
     @property
     def sittings(self) -> list[Work]:
@@ -275,11 +282,6 @@ class Plan:
         return int(self.section.number("late_days", 0, 365, whole=True) or 0)
 
     @property
-    def policies(self) -> list[Confirmation]:
-        """The `confirm` lines at the top of the file, which also apply to the totals."""
-        return list(_confirmations(self.section))
-
-    @property
     def works(self) -> list[Work]:
         """Group by group."""
         return [work for group in self.groups for work in group.works]
@@ -312,9 +314,6 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
     try:
         values = parse_toml(text, parse_float=Decimal)
     except (ValueError, ArithmeticError, RecursionError) as error:
-        if repeated := _repeated_confirmation(text, str(error)):
-            raise GradebookError(f"{path}: `{repeated}` appears twice under one header; put all its students into "
-                                 "one list") from None
         reason = re.sub(r" \((at [^()]*)\)$", r" \1", visible(str(error), 200))
         raise GradebookError(f"{path}: this is not valid TOML ({reason}){pasted_hint(text, error)}. Put strings in "
                              'straight quotes, and write paths with "/" and numbers with a decimal point') from None
@@ -338,13 +337,6 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
     plan.decisions = [_decision(one, kind, named, names) for kind in ("extension", "excused", "adjustment")
                       for one in top.sections(kind)]
     return plan
-
-
-def _repeated_confirmation(text: str, error: str) -> str:
-    """The key of a `confirm` line that was pasted below an earlier one for the same reason, or else ""."""
-    place = re.match(r"Cannot overwrite a value \(at (?:line (\d+)|end)", error)
-    line = text.rstrip().split("\n")[int(place[1] or 0) - 1] if place else ""
-    return found[1] if (found := re.match(r"\s*(confirm\.[\w-]+)", line)) else ""
 
 
 def _weight(section: Section) -> Fraction:
@@ -451,24 +443,18 @@ def _source(section: Section, above: list[Section], top: Section) -> Source:
         section.need("max_points", "20")
     due_doubts = next((one.time_doubts("due") for one in above if "due" in one), [])
     confirmations = [confirmation for one in (*above, top) for confirmation in _confirmations(one)]
+    is_stored_policy = any(line.kind == "canvas-late" and line.students is None for line in confirmations)
+    policies = (one.truth(_CANVAS_LATE, default=False) for one in (*above, top) if _CANVAS_LATE in one)
     return Source(section.text("name") or path.stem, section, path, due, penalty, grace, top.zone("time_zone"),
-                  due_doubts, confirmations)
+                  due_doubts, confirmations, next(policies, is_stored_policy))
 
 
 def _confirmations(section: Section) -> Iterator[Confirmation]:
-    """Each names its reason, so that it cannot swallow a different doubt that comes later."""
-    example = 'confirm.unchecked = ["anna.ek"], or confirm.unchecked = true for everybody'
-    if not isinstance(given := section.values.get("confirm", {}), dict):
-        raise section.error(f"`confirm` needs the reason for the hold; write a line such as {example}")
-    for kind, students in given.items():
-        if kind not in KINDS or KINDS[kind].effect is not Effect.HOLD:
-            known = [name for name in KINDS if KINDS[name].can_confirm]
-            raise section.error(f"{quoted(kind)} is not a reason that you can `confirm`; {nearest(kind, known)}")
-        if not KINDS[kind].can_confirm:
-            raise section.error(f"`confirm.{kind}` cannot settle a mark, because {KINDS[kind].remedy}")
-        if isinstance(students, dict) or students is False:
-            raise section.error(f"`confirm.{kind}` needs a list of students or true; delete it, or write it like "
-                                f"{example}")
+    given = section.values.get("confirm", {})
+    for kind, students in given.items() if isinstance(given, dict) else [("", given)]:
+        is_known = kind in KINDS and (KINDS[kind].can_confirm or kind == "too-high")
+        if not is_known or isinstance(students, dict) or students is False:
+            raise section.error("`confirm` cannot settle a held mark; delete that line, and fill in decisions.csv")
         yield Confirmation(kind, None if students is True else section.as_texts(f"confirm.{kind}", students), section)
 
 

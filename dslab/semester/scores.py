@@ -7,12 +7,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
 
+from dslab.marks.decisions.questions import ask
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubt_kinds import KINDS, Effect
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Excused, Final, Held, Outcome
 from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import ACCEPTED
+from dslab.semester.deciders import check_works
 from dslab.semester.folders import enter_accepted, join_pieces
 from dslab.semester.late_days import Budget
 from dslab.semester.people import Class
@@ -89,6 +91,8 @@ def read_scores(plan: Plan, course: Class) -> Scores:
         sitting = sittings.get(work) or read_sitting(plan, work, course, None, budgets)
         results[work] = {row: _score(sitting, row) for row in course.students}
         for source, read in zip(work.sources, sitting.reads, strict=True):
+            if read.decider and "table" in source.section:
+                ask(read.decider, read.marks)
             scores.sources.append((work, source, read.rules, read.lines))
             name = work.name if len(work.sources) == 1 else f"{work.name}, {source.name}"
             scores.doubts[name] = read.marks.doubts.moved({row: row for row in course.students})
@@ -101,6 +105,7 @@ def read_scores(plan: Plan, course: Class) -> Scores:
                 if later.state in (GRADED, OPEN):
                     results[work][row] = _with_resit(results[work][row], later, resit)
     scores.doubts[""].extend(course.doubts.values())
+    check_works(plan, course)
     return scores
 
 
@@ -135,6 +140,8 @@ def settle_folder(plan: Plan, course: Class, pieces: Sequence[tuple[Work, Source
                 read.marks.doubts.extend([doubt])
     for read in reads:
         read.accepted = comparison.accepted
+        if read.decider:
+            ask(read.decider, read.marks)
     return whole, reads[0]
 
 
@@ -201,6 +208,9 @@ def _sentences(sitting: Sitting, row: int) -> list[str]:
             first = {EXCUSED: ["excused."], OPEN: [], ABSENT: [f"not handed in, {points}"], GRADED: [points]}
             sentences = [" ".join([f"{source.name}:", *first[_state(mark)], *sentences])]
         said += sentences
+        if read.decider and (answer := read.decider.totals.get(row)) and isinstance(mark, Final):
+            part_name = f"{source.name}: " if len(sitting.reads) > 1 else ""
+            accepted.append(f"{part_name}Points set to {points_text(answer.points())}. {answer.row['remark']}".strip())
         if row in read.accepted and isinstance(mark, Final):
             accepted.append(f"{source.name}: {points_text(read.accepted[row])} points. {ACCEPTED}")
     for decision in sorted(sitting.decisions.get(row, ()), key=lambda one: _TOLD_IN_ORDER.index(one.kind)):
@@ -257,9 +267,8 @@ def _oddities(sitting: Sitting, row: int, score: Score) -> list[tuple[str, str]]
         words = "named in the file, but with no result for this sitting, so the earlier result stands"
         return [("resit", words)] if row in sitting.registered or "points" in kinds else []
     is_excused, is_absent = score.state == EXCUSED, score.state == ABSENT
+    has_total = "new_total" in kinds or any(read.decider and row in read.decider.totals for read in sitting.reads)
     odd = {
-        ("above-maximum", "the points exceed the maximum, but still count"): score.low > 100 or any(
-            part.most and part.points > part.most for part in parts) and not is_excused and "new_total" not in kinds,
         ("excused", "excused, so the points for the hand-in do not count"):
             is_excused and any(part.points for part in parts),
         ("excused", "excused, so an adjustment does not count"): is_excused and kinds & {"points", "new_total"},
@@ -268,8 +277,8 @@ def _oddities(sitting: Sitting, row: int, score: Score) -> list[tuple[str, str]]
         ("rule", "an extension was granted, but there is no hand-in, so this work counts as 0"):
             is_absent and kinds & {"until", "days"},
         ("rule", "points were awarded without a hand-in, and they count"): score.state == GRADED and score.points > 0
-        and "new_total" not in kinds and not any(part.took_part or row in read.accepted
-                                                 for part, read in zip(parts, sitting.reads, strict=True)),
+        and not has_total and not any(part.took_part or row in read.accepted
+                                      for part, read in zip(parts, sitting.reads, strict=True)),
         ("resit", "not listed under its `students`, but the result still counts"):
             sitting.registered and row not in sitting.registered,
         ("rule", "no exam was received, which counts as 0; make sure that none was lost"):

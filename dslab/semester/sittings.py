@@ -1,20 +1,23 @@
-"""Reads one sitting of a piece of work, and applies the semester file's decisions and confirmations to its marks."""
+"""Reads one sitting of a piece of work, and applies the semester file's entries and decisions.csv to its marks."""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from fractions import Fraction
 
 from dslab.common.outputs import is_same
 from dslab.marks.gradebook_rows import Settled
+from dslab.marks.holds.class_holds import too_high
 from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.platforms.headings import key
+from dslab.semester.deciders import on_confirm_lines
 from dslab.semester.folders import enter_decisions
 from dslab.semester.late_days import Budget
 from dslab.semester.people import Class
 from dslab.semester.plan import Decision, Plan, Source, Work, quoted
-from dslab.semester.sources import ABSENT, Filling, Points, Read, read_source
+from dslab.semester.sources import ABSENT, Filling, Points, Read, exact, read_source
 
 ENOUGH = 5  # students, for their results to say something about the file
 _ENDED_BY_ZERO = {name for name, kind in KINDS.items() if kind.ends_with_zero}
@@ -60,8 +63,7 @@ def read_sitting(
         export = reads[-1].export
         if plan.late_days and export and export.rules.late_penalty and not (source.due and source.late_penalty):
             raise source.section.error("`late_days` needs this work's `due` and `late_penalty` in the file; add them")
-        for confirmation in source.confirmations:
-            reads[-1].marks.doubts.confirm(confirmation.kind, course.confirmed(confirmation, reads[-1].people))
+        _open_decisions(source, reads[-1])
     registered = set(course.named(work.section.texts("students"), work.section))
     sitting = Sitting(work, reads, by_student(decisions, course, reads), registered, set())
     if "resit_of" in work.section:
@@ -70,8 +72,20 @@ def read_sitting(
         _hold_missing_work(sitting, teams)
     _hold_double_counts(sitting)
     _decide(sitting)
-    _hold_too_high(sitting)
+    _hold_high_amounts(sitting)
+    for read in reads:
+        if read.decider and (most := next(iter(read.points.values())).most):
+            read.decider.close(read.marks, float(most), work.extra_points)
+    _hold_high_sums(sitting)
     return sitting
+
+
+def _open_decisions(source: Source, read: Read) -> None:
+    if source.canvas_late_is_one_day:
+        read.marks.doubts.confirm("canvas-late", read.people.students)
+    if read.decider:
+        read.decider.note_facts(read.marks)
+        read.marks.doubts.extend(on_confirm_lines(source, read.decider))
 
 
 def by_student(decisions: Sequence[Decision], course: Class, reads: Sequence[Read]) -> dict[int, list[Decision]]:
@@ -109,6 +123,7 @@ def _students_in(decision: Decision, course: Class, reads: Sequence[Read]) -> li
 def _may_have_sat(resit: Sitting, row: int) -> bool:
     """Tell whether a student has a result in a resit, or may still get one."""
     has_total = any(decision.kind == "new_total" for decision in resit.decisions.get(row, ()))
+    has_total |= any(read.decider and row in read.decider.totals for read in resit.reads)
     if has_total or any(part.took_part for part in resit.parts(row)):
         return True
     reasons = {reason for read in resit.reads for reason in read.marks.doubts.holding(row)}
@@ -133,14 +148,29 @@ def _hold_missing_work(sitting: Sitting, teams: Mapping[int, str]) -> None:
                 read.marks.doubts.raise_doubt(kind, rows)
 
 
-def _hold_too_high(sitting: Sitting) -> None:
+def _hold_high_amounts(sitting: Sitting) -> None:
     """An adjustment that is larger than the whole work was probably meant in per cent, or lacks its decimal point."""
     for row, theirs in sitting.decisions.items():
-        maxima = [part.most or 0 for part in sitting.parts(row)]
         amounts = [decision.amount for decision in theirs if decision.kind in ("points", "new_total")]
-        if all(maxima) and max(amounts, default=0) > sum(maxima):
+        if _is_too_high(sitting, row, max(amounts, default=Fraction(0))):
             for read in (read for read in sitting.reads if row not in read.marks.excused):
                 read.marks.doubts.raise_doubt("too-high", [row])
+
+
+def _hold_high_sums(sitting: Sitting) -> None:
+    """The extra points are for the whole work, and not for each of its parts."""
+    for row in sitting.reads[0].points if len(sitting.reads) > 1 else ():
+        points = sum((read.points_so_far(row) for read in sitting.reads), Fraction(0))
+        if _is_too_high(sitting, row, points):
+            most = sum(part.most or 0 for part in sitting.parts(row))
+            for read in (read for read in sitting.reads if read.points_so_far(row) > (read.points[row].most or 0)):
+                if row not in read.marks.excused:
+                    read.marks.doubts.extend([too_high(read.people, row, float(points), float(most))])
+
+
+def _is_too_high(sitting: Sitting, row: int, points: Fraction) -> bool:
+    maxima = [part.most or 0 for part in sitting.parts(row)]
+    return all(maxima) and points > sum(maxima) + exact(sitting.work.extra_points)
 
 
 def _hold_double_counts(sitting: Sitting) -> None:

@@ -11,9 +11,10 @@ from math import inf
 from typing import Any, NamedTuple, cast
 
 from dslab.marks.assignment import total
+from dslab.marks.decisions.decider import Decider
 from dslab.marks.export_record import Export, unrecorded
 from dslab.marks.feedback_text import adjustments
-from dslab.marks.gradebook_rows import Rules, Settled, settle
+from dslab.marks.gradebook_rows import Rules, Settled
 from dslab.marks.holds.class_holds import (
     hand_ins_by_row,
     has_left,
@@ -41,6 +42,7 @@ from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
 from dslab.marks.uploads.record import is_other_worksheet, uploads_of
+from dslab.semester.deciders import for_reports, for_table
 from dslab.semester.late_days import Budget, hold_uncertain, require_times, tell_balances
 from dslab.semester.people import Class, People, roster_in, told_at
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
@@ -119,6 +121,7 @@ class Read:
         overruled: by student, the holds that an adjustment has ended.
         accepted: by student, the platform's points that count for the whole folder.
         book: the platform's table that `people` have.
+        decider: None as long as nothing is graded.
     """
 
     points: dict[int, Points]
@@ -134,6 +137,7 @@ class Read:
     export: Export | None = None
     book: Roster | None = None
     comparison: Comparison | None = None
+    decider: Decider | None = None
 
     def points_so_far(self, row: int) -> Fraction:
         """Return a student's points, even if they are held."""
@@ -164,6 +168,7 @@ def read_source(source: Source, work: Work, course: Class, teams: Mapping[int, s
     if "table" in source.section and source.path.exists():
         with told_at(source.section):
             read = _from_table(source, work, course, course.for_assignment(None, teams))
+        read.decider = for_table(source, work, course, read.people)
     elif not (source.path / "results.json").exists():
         read = _ungraded(course, course.for_assignment(None, teams))
         read.has_deadline = bool(source.due)
@@ -172,6 +177,7 @@ def read_source(source: Source, work: Work, course: Class, teams: Mapping[int, s
         read = reports.read()
         read.export, read.book = reports.export, reports.book
         read.has_deadline, read.comparison = bool(reports.deadline), reports.comparison
+        read.decider = reports.decider if reports.raw else None
         read.is_exam = any("exam" in hand_in for hand_in in reports.raw.values())
     people = read.people
     read.teams = {name: [row for row in people.find([name], ["group"]) if row <= people.size] for name in named}
@@ -218,7 +224,8 @@ def _from_table(source: Source, work: Work, course: Class, people: People) -> Re
     tally.counted = {row: _only(float(part.points)) for row, part in points.items() if part.state == GRADED}
     if empty := [row for row, part in points.items() if part.state == OPEN]:
         tally.doubts.raise_doubt("cell", empty)
-    if high := [row for row in tally.counted if any(exact(mark.points) > most for mark in by_student[row])]:
+    highest = float(most) + work.extra_points
+    if high := [row for row in tally.counted if any(mark.points > highest for mark in by_student[row])]:
         tally.doubts.raise_doubt("too-high", high)
     tally.excused = {row for row, part in points.items() if part.state == EXCUSED}
     return Read(points, people, tally, lines=lines)
@@ -295,7 +302,8 @@ class _Reports:
         self.people.owners = self.former.owners() | self._owners([one["name"] for one in results])
         rules = self._extended(replace(rules, names=(*rules.names, work.name)), decisions, len(work.sources) > 1)
         # A stored file must open, and does not say how old a rule is. So an unclear one holds marks and stops nothing.
-        rules = replace(rules, expects_deadline=course.has_late_penalty, earlier_strikes=rules.strike)
+        rules = replace(rules, expects_deadline=course.has_late_penalty, earlier_strikes=rules.strike,
+                        extra_points=work.extra_points)
         if not filling:
             rules = replace(rules, new_tables=())
         if rules.deadline and source.due_doubts:
@@ -304,25 +312,14 @@ class _Reports:
         if budget:
             rules = replace(rules, late_days={row: budget.left(row).most for row in self.people.students})
         with told_at(self.section):
-            self.settled = self._settle(cast("list[Entry]", results), rules, excused)
+            self.decider = for_reports(source, work, course, self.people, self.export)
+            self.settled = self.decider.settle(cast("list[Entry]", results), rules, excused)
             if budget:
                 require_times(self.settled)
         self.settled.doubts.extend(self.doubts)
         self._hold_unclear_extensions(decisions)
         made_up = tuple(f'{decision.section.where}: read "' for decision in decisions)  # the tables of `_extended`
         self.settled.lines = [line for line in self.settled.lines if not line.startswith(made_up)]
-
-    def _settle(self, results: Sequence[Entry], rules: Rules, excused: Collection[int]) -> Settled:
-        """A broken file that is confirmed counts as 0 points, which the bonuses in a table of marks then add to."""
-        settled = settle(results, self.people, rules, excused)
-        confirmed = {row for confirmation in self.source.confirmations if confirmation.kind == "problem"
-                     for row in self.course.confirmed(confirmation, self.people)
-                     if "problem" in settled.doubts.holding(row)}
-        broken = {name for name, match in settled.matches.items() if match.rows and confirmed.issuperset(match.rows)}
-        if not broken:
-            return settled
-        results = [hand_in | {"added": []} if hand_in["name"] in broken else hand_in for hand_in in results]
-        return settle(results, self.people, rules, excused)
 
     def _inform(self, detail: str) -> None:
         self.doubts.append(Doubt("rule", (), detail))

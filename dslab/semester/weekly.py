@@ -18,6 +18,7 @@ from dslab.marks.reports import read_results
 from dslab.marks.text import some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
+from dslab.semester.deciders import check_works
 from dslab.semester.people import Class, People, told_at
 from dslab.semester.plan import Plan, Source, Work, read_plan
 from dslab.semester.rules import join_rules, not_in_file
@@ -112,10 +113,12 @@ class SemesterColumn:
         """Return the points that count, in the rows of a gradebook; their comparison; and its row for each."""
         book = download.book
         export.history.add_class(self.course.ever_listed())
+        self.course.sheets = {export.folder.resolve(): export.sheet}
         filling = Filling(export, column, download)
         spending = spend_late_days(self.plan, self.course, filling)
         found = settle_folder(self.plan, self.course, self.pieces, {}, spending.budgets, filling)
         assert found is not None
+        check_works(self.plan, self.course)
         settled, read = found
         assert isinstance(settled.roster, People) and read.comparison
         rows = settled.roster.own_rows if read.book is book else self.course.rows_of(book)

@@ -91,14 +91,14 @@ class WeeklyExport:
         is_worksheet = bool(book and book.participants)
         return not is_worksheet
 
-    def _can_confirm(self) -> bool:
-        """Tell whether the lecturer may want to confirm a hold, for which an export must have listed the students."""
+    def _has_holds(self) -> bool:
+        """Tell whether the lecturer may want to decide a mark, for which an export must list the students."""
         marks = map(mark_in, read_results(self.week.reports)[1])
-        return any(KINDS[kind].can_confirm for mark in marks if isinstance(mark, Held) for kind in mark.reasons)
+        return any(KINDS[kind].question for mark in marks if isinstance(mark, Held) for kind in mark.reasons)
 
     def run(self) -> gradebook.Exported | None:
         """Bring marks and lateness into the gradebook and the feedback. Raises GradebookError or OutputError."""
-        if not (self.roster or self.rules.marks or self.kept.last or self._can_confirm()):
+        if not (self.roster or self.rules.marks or self.kept.last or self._has_holds()):
             return None
         if not self.table:
             rows = self.roster.rows if self.roster else read_rows(self.week.reports / "grades.csv")

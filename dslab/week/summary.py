@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 from statistics import median
 
+from dslab.marks.decisions.sheet import FILE
 from dslab.marks.front_page import Overview
 from dslab.marks.holds.doubt_list import as_lines, shortened
 from dslab.marks.holds.doubts import Doubt
@@ -35,7 +36,7 @@ def print_summary(name: str, overview: Overview, notes: Sequence[Doubt]) -> None
         print("changed since the last export:", *shortened(overview.changes), sep="\n  ")
     elif overview.changes is not None:
         print("nobody's points have changed since the last export")
-    lines = list(as_lines(overview.reasons))
+    lines = list(as_lines(overview.reasons, [overview.folder / FILE]))
     if count := sum(row.get("to_mark", 0) for row in overview.rows):
         lines.append(
             f"before you upload: mark the written answers ({count} left), put the saved files into "

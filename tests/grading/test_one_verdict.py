@@ -125,7 +125,8 @@ def cells_with(body, seed):
 
 def write_modules(folder, **modules):
     (folder / "questions").mkdir(parents=True)
-    (folder / "sheet.public.txt").write_text("questions")
+    for name in ("sheet", *BODIES):
+        (folder / f"{name}.public.txt").write_text("questions")
     for name, text in modules.items():
         (folder / "questions" / f"{name}.py").write_text(text, "utf-8")
 

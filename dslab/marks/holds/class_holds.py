@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping
 from typing import Protocol
 
+from dslab.marks.assignment import total
 from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import holding_flags, reasons_in
@@ -18,7 +19,7 @@ from dslab.marks.platforms.class_list import is_test_student
 from dslab.marks.platforms.roster import Match, Roster
 from dslab.marks.results import MACHINE, Entry, has_no_full_sheet, unmarked
 from dslab.marks.steps.rules import Rules
-from dslab.marks.text import visible
+from dslab.marks.text import points_text, visible
 
 Found = Iterator[tuple[str, int]]  # kinds of hold, each with a student's row
 # A new total in a table of marks ends every hold except those on the owner and on the tables themselves.
@@ -58,9 +59,32 @@ def raise_holds(settled: GradedClass) -> None:
     totals = {row for row, counted in settled.counted.items() if counted.get("total_by_hand")}
     settled.doubts.lift(totals, _ENDED_BY_A_TOTAL)
     for row, counted in settled.counted.items():
-        if settled.most and any(mark.get("given", 0) > settled.most for mark in counted.get("added", ())):
+        amounts = [mark.get("given", 0) for mark in counted.get("added", ())]
+        if settled.most and max(amounts, default=0) > settled.most + settled.rules.extra_points:
             settled.doubts.raise_doubt("too-high", [row])
     settled.doubts.lift(settled.excused, [name for name, kind in KINDS.items() if not kind.doubts_excuses])
+
+
+class Counted(Protocol):
+    """What `raise_too_high` needs, which the marks in a table have too."""
+
+    counted: dict[int, Entry]
+    excused: set[int]
+    doubts: Doubts
+
+
+def raise_too_high(marks: Counted, roster: Roster, most: float | None, extra_points: float) -> None:
+    """Hold each mark above the work's maximum and its extra points. It is never cut, since it may be a slip."""
+    for row, counted in marks.counted.items():
+        if most and row not in marks.excused and counted["points"] > total([most, extra_points]):
+            marks.doubts.extend([too_high(roster, row, counted["points"], most)])
+
+
+def too_high(roster: Roster, row: int, points: float, most: float) -> Doubt:
+    """Return the hold on a mark above the maximum, with the line that allows it."""
+    line = f"extra_points = {points_text(total([points, -most]))}"
+    said = f"{points_text(points)} of {points_text(most)} points; if you mean that, add `{line}` to the work's entry"
+    return Doubt("too-high", (row,), f"{visible(roster.called(row), 120)}: {said}.")
 
 
 def raise_unassigned(settled: GradedClass, shown_as_na: Collection[int]) -> None:

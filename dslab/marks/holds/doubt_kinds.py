@@ -4,7 +4,7 @@ A note that is only a sentence cannot touch a mark, so whoever forgets to hold t
 every kind of doubt must state its effect. Choose a hold only if this student's number could change with the answer,
 and there is evidence about this hand-in or rule. Policies and suspicions are information.
 
-The keys are what lecturers type after `confirm.`, so they never change.
+The keys stand in decisions.csv and export.json, so they never change.
 """
 
 from __future__ import annotations
@@ -30,7 +30,8 @@ class Kind:
     Attributes:
         for_student: why there is no mark yet. It names nobody else.
         remedy: for the lecturer, the cause and then, after a semicolon, how to remove it.
-        can_confirm: `confirm.KIND` makes the mark count as it stands.
+        question: what its row in decisions.csv asks for. Without one, it ends only when its cause is removed.
+        can_confirm: the answer "right" makes the mark count as it stands.
         ends_with_zero: so does an adjustment of 0 points, on which stored semester files rely. No new kind has this.
         doubts_excuses: it holds even an excused student's mark, since the excuse itself may be wrong.
         is_routine: it only says who is late, missing or the like, which the front page shows anyway.
@@ -39,6 +40,7 @@ class Kind:
     effect: Effect
     for_student: str = ""
     remedy: str = ""
+    question: str = ""
     can_confirm: bool = False
     ends_with_zero: bool = False
     doubts_excuses: bool = False
@@ -50,6 +52,7 @@ class Kind:
         return self.remedy.partition(";")[0]
 
 
+TOTAL, EXERCISE, TIME, ATTEMPT, RULE = "total", "exercise", "time", "attempt", "rule"
 HOLD, INFORMATION = Effect.HOLD, Effect.INFORMATION
 _NOT_GRADED = "Your hand-in has not been graded yet."
 _LATENESS = "Whether your hand-in was late, and by how much, has to be checked."
@@ -69,7 +72,7 @@ KINDS: dict[str, Kind] = {
         "a written answer has no mark, or its markers disagree; give each answer exactly one mark",
     ),
     "python": Kind(
-        HOLD, _NOT_GRADED, "an answer needs a newer Python; grade again with one, or enter its points under `marks`"
+        HOLD, _NOT_GRADED, "an answer needs a newer Python; grade again with one, or decide its points", EXERCISE
     ),
     "typed": Kind(
         HOLD,
@@ -92,18 +95,21 @@ KINDS: dict[str, Kind] = {
         HOLD,
         "No points have been entered yet.",
         "the table has no points for them; enter the points, 0, or EX for excused",
+        question=TOTAL,
     ),
     "whose": Kind(
         HOLD,
         "It is not clear yet which hand-in is yours, if any.",
         "a hand-in without a clear owner may be theirs; name its `owners`, or turn off anonymous grading and download "
         "Canvas's hand-ins or Moodle's `worksheet` again",
+        question=TOTAL,
     ),
     # A hand-in is missing or incomplete.
     "problem": Kind(
         HOLD,
         "Your hand-in could not be graded, and your instructor has not yet decided how to handle it.",
-        "the hand-in could not be graded; ask for a new file, or add an adjustment with a new_total",
+        "the hand-in could not be graded; ask for a new file, or decide the total",
+        question=TOTAL,
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -111,6 +117,7 @@ KINDS: dict[str, Kind] = {
         HOLD,
         "Moodle lists a submission of yours, which has not been graded yet.",
         "Moodle lists a submission that the download lacks; download the hand-ins again",
+        question=TOTAL,
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -119,6 +126,7 @@ KINDS: dict[str, Kind] = {
         "It is not clear yet whether this work was assigned to you.",
         "Canvas shows N/A, so the work is not assigned to them or is still anonymous; add an [[excused]] entry, or "
         "export the gradebook again",
+        question=TOTAL,
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -127,6 +135,7 @@ KINDS: dict[str, Kind] = {
         "It is not clear yet whether a group handed this in for you.",
         "Canvas names only one member of each group; list the members under `teams`, or write teams = {} if everybody "
         "worked alone",
+        question=TOTAL,
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -135,6 +144,7 @@ KINDS: dict[str, Kind] = {
         "It is not clear yet whether your team handed this in for you.",
         "a teammate has a hand-in, but in other teams the members handed in separately; name the class list under "
         "`teams`, or write teams = {} if everybody worked alone",
+        question=TOTAL,
         can_confirm=True,
     ),
     "paper": Kind(
@@ -142,14 +152,15 @@ KINDS: dict[str, Kind] = {
         "None of your answers have been entered yet.",
         "there is no notebook, and answers on paper may still be unmarked; enter their marks, mark them as absent, "
         "write paper = false if nobody wrote on paper or, for a resit, list its `students`",
+        question=TOTAL,
         can_confirm=True,
         ends_with_zero=True,
     ),
     "sheet": Kind(
         HOLD,
         "Your quiz was missing a question, and its points have not been entered yet.",
-        "the quiz sheet was incomplete; enter the points for the oral defence, or 0, in the reports' by-hand.csv and "
-        "name it under `marks`",
+        "the quiz sheet was incomplete; enter the points for the oral defence, or 0, in the reports' by-hand.csv",
+        question=EXERCISE,
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -157,6 +168,7 @@ KINDS: dict[str, Kind] = {
         HOLD,
         "Your answers to the short questions have not been entered yet.",
         "the short questions have no marks; enter them",
+        question=TOTAL,
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -164,37 +176,43 @@ KINDS: dict[str, Kind] = {
         HOLD,
         "No hand-in of yours was found, and your instructor has to check why.",
         "most of the class has no hand-in; check that `reports` names the right folder, and that all were graded",
+        question=RULE,
         can_confirm=True,
     ),
     "no-team": Kind(
         HOLD,
         "You are not listed in any team, and no hand-in of yours was found.",
         "they are not in any of the `teams`, and have no hand-in; add them to their team",
+        question=TOTAL,
         can_confirm=True,
     ),
     "joined-late": Kind(
         HOLD,
         "It is not clear yet whether you were in the course when this work was due.",
         "they have no hand-in, and are not in the platform's table for this work; excuse them if they joined late",
+        question=TOTAL,
         can_confirm=True,
     ),
     "default-group": Kind(
         HOLD,
         "It is not clear yet whether this hand-in is yours.",
-        "Moodle's default group pools the students without a team; set a new_total for anyone who did not contribute",
+        "Moodle's default group pools the students without a team; decide the total of anyone who did not contribute",
+        question=TOTAL,
         can_confirm=True,
     ),
     # The grader could not tell.
     "unchecked": Kind(
         HOLD,
         "A check could not judge one of your answers, so a person has to mark it.",
-        "a check could not judge an answer; enter its points under `marks`",
+        "a check could not judge an answer; decide its points",
+        question=EXERCISE,
         can_confirm=True,
     ),
     "unjudged": Kind(
         HOLD,
         "Your project's code has not been judged.",
-        "the project's code was not judged; remove the cause and judge it again, or add an adjustment with a new_total",
+        "the project's code was not judged; remove the cause and judge it again, or decide the total",
+        question=TOTAL,
         can_confirm=True,
     ),
     "version": Kind(
@@ -202,38 +220,43 @@ KINDS: dict[str, Kind] = {
         "Your hand-in seems to be for another version of this work.",
         "the hand-in is for another version of the notebook or paper; grade it with that version, or ask for a new "
         "file",
+        question=TOTAL,
         can_confirm=True,
     ),
     "unreadable": Kind(
         HOLD,
         "One of your answers could not be read, so a person has to look at it.",
-        "an answer could not be read; enter the question's points under `marks`",
+        "an answer could not be read; decide the question's points",
+        question=EXERCISE,
         can_confirm=True,
     ),
     "copy": Kind(
         HOLD,
         "Your instructor has to look at your hand-in before it gets a mark.",
-        "the code is nearly a verbatim copy of the course's own; look at it, and add an adjustment with a new_total",
+        "the code is nearly a verbatim copy of the course's own; look at it, and decide the total",
+        question=TOTAL,
         can_confirm=True,
     ),
     "flag": Kind(
         HOLD,
         "Your instructor has to look at your hand-in before it gets a mark.",
         "the grader has noted something that this version of dslab does not know; see integrity.csv",
+        question=TOTAL,
         can_confirm=True,
     ),
     "attempt": Kind(
         HOLD,
         "It is not clear yet which of your hand-ins counts.",
-        "the last attempt is broken or older, or has several files, and another may give other points; ask for a new "
-        "file, or add an adjustment with a new_total",
+        "another attempt or file may be the one that should count; ask for a new file, or decide which attempt counts",
+        question=ATTEMPT,
         can_confirm=True,
     ),
     # Lateness.
     "time": Kind(
         HOLD,
         "It is not known yet whether your hand-in was on time.",
-        "the submission time is unknown; supply the times, or set late_penalty = 0",
+        "the submission time is unknown; supply or decide the time, or set late_penalty = 0",
+        question=TIME,
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -242,6 +265,7 @@ KINDS: dict[str, Kind] = {
         "Whether your hand-in was late, and by how much, depends on a time zone that is not confirmed yet.",
         "the late penalty depends on a guessed time zone; set `time_zone` at the top of the file, and write any other "
         "zone's name in full",
+        question=RULE,
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -249,31 +273,36 @@ KINDS: dict[str, Kind] = {
         HOLD,
         _LATENESS,
         "the deadline or the late penalty looks mistyped; correct `due`, `until` or `late_penalty`",
+        question=RULE,
         can_confirm=True,
     ),
     "lateness": Kind(
         HOLD,
         _LATENESS,
         "the platform disagrees about lateness, or its time is unclear; correct `due`, or grant an extension",
+        question=TIME,
         can_confirm=True,
     ),
     "extensions": Kind(
         HOLD,
         _LATENESS,
         "the hand-in would be less late if its extensions added up; replace them with one",
+        question=TIME,
         can_confirm=True,
     ),
     "canvas-late": Kind(
         HOLD,
         _LATENESS,
-        "Canvas says that the work was late, but not by how much, so it counts as one day; look up the times, then "
-        "deduct more with an adjustment, or waive the penalty with an extension of any length",
+        "Canvas says that the work was late, but not by how much, so it counts as one day; look up and decide the "
+        "times, or write canvas_late_is_one_day = true",
+        question=TIME,
         can_confirm=True,
     ),
     "late-days": Kind(
         HOLD,
         "Your hand-in was late, and it is not known yet how many late days your earlier work has left you.",
         "the late penalty depends on the late days that earlier work has spent; grade that work, or settle its holds",
+        question=TIME,
         can_confirm=True,
     ),
     # The lecturer's own marks and decisions.
@@ -281,6 +310,7 @@ KINDS: dict[str, Kind] = {
         HOLD,
         "A mark for the whole notebook has not been assigned to its exercises yet.",
         "a mark for the whole hand-in does not apply to individual `exercises`; make it an [[adjustment]]",
+        question=TOTAL,
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -289,35 +319,43 @@ KINDS: dict[str, Kind] = {
         "Earlier marks or penalties have not been entered yet.",
         "grades.csv contains different points, from an export whose rules were not saved; specify its `marks` and "
         "`due` here",
+        question=TOTAL,
         can_confirm=True,
         ends_with_zero=True,
     ),
     "twice": Kind(
-        HOLD, _BY_HAND, "a mark, a bonus or a penalty may count twice; remove one of the two", can_confirm=True
+        HOLD,
+        _BY_HAND,
+        "a mark, a bonus or a penalty may count twice; remove one of the two",
+        question=TOTAL,
+        can_confirm=True,
     ),
     "too-high": Kind(
         HOLD,
         _BY_HAND,
-        "a mark or a bonus is more than the whole work is worth; check for a per cent value or a lost decimal point",
-        can_confirm=True,
+        "the mark is more than the work is worth; check for a slip, or allow it with `extra_points`",
+        question=TOTAL,
     ),
     "regraded": Kind(
         HOLD,
         _BY_HAND,
-        "the points have changed since a mark was given by hand; correct or remove that mark",
+        "the facts have changed since you decided on this mark; delete or correct that decision, or keep it",
+        question=TOTAL,
         can_confirm=True,
     ),
     "review": Kind(
         HOLD,
         "A tutor's mark for your code has to be checked.",
         "a tutor's mark for code is disputed or does not fit, so it does not count; mark the answer again in "
-        "by-hand.html, or enter the exercise's points under `marks`",
+        "by-hand.html, or decide the exercise's points",
+        question=EXERCISE,
         can_confirm=True,
     ),
     "table": Kind(
         HOLD,
         _BY_HAND,
         "a table of marks or extensions may mean something else; correct it",
+        question=RULE,
         can_confirm=True,
         doubts_excuses=True,
     ),
@@ -325,12 +363,14 @@ KINDS: dict[str, Kind] = {
         HOLD,
         "A struck-out part has to be checked.",
         "a struck-out part is a different task in each of several templates; name the template, as in TEMPLATE:b",
+        question=RULE,
         can_confirm=True,
     ),
     "edited": Kind(
         HOLD,
         _BY_HAND,
         "a table was edited after the last export, whose copy still counts; name the table in the semester file",
+        question=TOTAL,
         can_confirm=True,
         doubts_excuses=True,
     ),

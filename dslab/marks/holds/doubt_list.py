@@ -18,14 +18,11 @@ from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.identity.display_names import DisplayNames
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.text import some, visible
-from dslab.marks.uploads.questions import in_toml
 
 STYLE = (Path(__file__).parents[1] / "templates" / "doubts.css").read_text("utf-8")  # for doubts.html
 _SUM = re.compile(r"[\d.]+ ([-+] [\d.]+ =|becomes) ")
 _MOST_LINES = 8  # of one entry's details on the terminal
 _MOST_NAMED = 5  # students in an entry's first line on the terminal
-_MOST_CONFIRMED = 12  # students in one line to paste; for more, it confirms everybody
-_FOR_ALL = "true  # also confirms every later case; a list of students confirms only those"
 
 
 @dataclass(frozen=True)
@@ -35,14 +32,12 @@ class Reason:
     Attributes:
         work: its name, if the list is about several pieces of work.
         students: the names of those whose marks are held.
-        confirmation: the line of the semester file that makes their marks count, if one can.
     """
 
     kind: str
     work: str
     students: Sequence[str]
     details: Sequence[str]
-    confirmation: str
 
     @property
     def is_hold(self) -> bool:
@@ -50,19 +45,18 @@ class Reason:
         return KINDS[self.kind].effect is Effect.HOLD and bool(self.students)
 
     @property
+    def is_asked(self) -> bool:
+        """Whether decisions.csv has rows for it."""
+        return self.is_hold and bool(KINDS[self.kind].question)
+
+    @property
     def remedy(self) -> str:
         """The cause of a hold, and after a semicolon what to do."""
         return KINDS[self.kind].remedy
 
 
-def reasons_of(
-    doubts: Doubts, shown: Callable[[int], str], called: Callable[[int], str], work: str = ""
-) -> list[Reason]:
-    """Return one entry for each kind of doubt, the holds first.
-
-    Args:
-        shown, called: a row's student as people know them, and as the semester file names them.
-    """
+def reasons_of(doubts: Doubts, shown: Callable[[int], str], work: str = "") -> list[Reason]:
+    """Return one entry for each kind of doubt, the holds first. `shown` names the student in a row."""
     by_kind: dict[str, list[Doubt]] = defaultdict(list)
     for doubt in doubts:
         if not KINDS[doubt.kind].is_routine:
@@ -71,12 +65,8 @@ def reasons_of(
     for kind, same in by_kind.items():
         rows = sorted({row for doubt in same if doubt.effect is Effect.HOLD for row in doubt.rows})
         details = list(dict.fromkeys(doubt.detail for doubt in same if doubt.detail))
-        # A key can stand only once, so the line repeats those who are confirmed already.
-        named = [called(row) for row in sorted({*rows, *doubts.confirmed(kind)})]
-        value = _FOR_ALL if len(rows) > _MOST_CONFIRMED else f"[{', '.join(map(in_toml, named))}]"
-        confirmation = f"confirm.{kind} = {value}" if rows and KINDS[kind].can_confirm else ""
         if rows or details:
-            reasons.append(Reason(kind, work, [visible(shown(row), 120) for row in rows], details, confirmation))
+            reasons.append(Reason(kind, work, [visible(shown(row), 120) for row in rows], details))
     return holds_first(reasons)
 
 
@@ -110,19 +100,14 @@ def shortened(lines: Sequence[str], page: str = "the front page") -> Sequence[st
     return [*lines[:_MOST_LINES], f"and {len(lines) - _MOST_LINES} more, on {page}"]
 
 
-def as_lines(reasons: Sequence[Reason], page: str = "the front page") -> Iterator[str]:
-    """Yield the list for the terminal. A line to paste stands alone, so that it can be copied whole."""
+def as_lines(reasons: Sequence[Reason], sheets: Sequence[Path], page: str = "the front page") -> Iterator[str]:
+    """Yield the list for the terminal. `sheets` are the files in which its holds can be decided."""
     for reason in filter(lambda reason: reason.is_hold, reasons):
         work = f" in {visible(reason.work, 120)}" if reason.work else ""
         yield f"held{work}: {some(reason.students, _MOST_NAMED)}: {reason.remedy}."
         yield from (f"  {detail}" for detail in shortened(reason.details, page))
-        if reason.confirmation:
-            yield f"    {reason.confirmation}"
-    if any(reason.confirmation for reason in reasons):
-        yield (
-            "To count held marks as they stand, put their `confirm` line below the work's `reports` in the semester "
-            "file, in place of an earlier line for the same reason."
-        )
+    if sheets and any(reason.is_asked for reason in reasons):
+        yield f"To decide a held mark, fill in its row of {' or '.join(map(str, sheets))}, and run this command again."
     for reason in filter(lambda reason: not reason.is_hold, reasons):
         work = f"{visible(reason.work, 120)}: " if reason.work else ""
         yield from (work + detail for detail in shortened(reason.details, page))

@@ -31,12 +31,17 @@ class Doubt:
 
 
 class Doubts:
-    """The open doubts about one piece of work, in the order in which they were raised."""
+    """The open doubts about one piece of work, in the order in which they were raised.
+
+    Attributes:
+        spared: what would be open too, had it not been confirmed.
+    """
 
     def __init__(self, doubts: Iterable[Doubt] = ()) -> None:
         self._open: dict[Doubt, None] = {}
         self._holding: dict[int, dict[str, None]] = defaultdict(dict)  # the kinds of the open holds, by row
         self._confirmed: dict[str, set[int]] = defaultdict(set)
+        self.spared: list[Doubt] = []
         self.extend(doubts)
 
     def __iter__(self) -> Iterator[Doubt]:
@@ -54,6 +59,7 @@ class Doubts:
         doubt = Doubt(kind, tuple(sorted(set(rows))), detail)
         if doubt.effect is Effect.REFUSAL:
             raise GradebookError(detail)
+        self._note_spared(doubt)
         for rest in _without(doubt, self._confirmed[kind]):
             self._open[rest] = None
             for row in rest.rows if rest.effect is Effect.HOLD else ():
@@ -83,11 +89,14 @@ class Doubts:
     def confirm(self, kind: str, rows: Collection[int]) -> None:
         """Let these students' marks count despite one kind of doubt, also if it is raised later."""
         self._confirmed[kind].update(rows)
+        for doubt in self._open:
+            if doubt.kind == kind:
+                self._note_spared(doubt)
         self.lift(rows, [kind])
 
-    def confirmed(self, kind: str) -> set[int]:
-        """Return the students for whom a kind of doubt is confirmed."""
-        return set(self._confirmed[kind])
+    def _note_spared(self, doubt: Doubt) -> None:
+        if rows := tuple(row for row in doubt.rows if row in self._confirmed[doubt.kind]):
+            self.spared.append(replace(doubt, rows=rows))
 
     def moved(self, rows: Mapping[int, int]) -> Doubts:
         """Return the same doubts for another roster. `rows` gives its row for each of ours that it has."""

@@ -146,7 +146,8 @@ class Combined:
                 shown[check] = {"max_points": number(weight), "first_weight": answer.weights[place]}
             if other := round(whole.points - earned, 9):
                 shown[first]["other"] = other
-                marks[""] = whole._replace(kind="add", points=other, question="", remark=f"For {answer.title}.")
+                marks[""] = whole._replace(kind="add", points=other, question="", remark=f"For {answer.title}.",
+                                           origin="marker")
         return Opinion(saved.marker, self._tables[saved.file], marks, shown, overruled)
 
     def _in_sheets(self, answer: Answer) -> dict[int, dict[str, Mark]]:

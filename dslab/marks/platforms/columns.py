@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 
 from dslab.marks.holds.doubts import Doubt
-from dslab.marks.platforms.headings import cell_of, key
+from dslab.marks.platforms.headings import cell_of, key, kind_of
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, Rows
 from dslab.marks.text import some, visible
@@ -54,9 +54,9 @@ def new_column(headings: Sequence[str], width: int, column: str) -> tuple[int, s
     """The place and the heading of a column that has to be added, and a sentence that says so."""
     whole = [key(heading) for heading in headings]
     bare = [_ADDED.sub("", heading) for heading in whole]
-    (closest,) = get_close_matches(key(column), bare, 1, 0)
-    said = (f'the gradebook has no column "{visible(column, 80)}", so a new one was added; the closest existing column '
-            f'is "{visible(headings[bare.index(closest)], 120)}".')
+    said = f'the gradebook has no column "{visible(column, 80)}", so a new one was added.'
+    for closest in get_close_matches(key(column), [heading for heading in bare if not kind_of(heading)], 1):
+        said += f' The closest existing column is "{visible(headings[bare.index(closest)], 120)}".'
     if _END_OF_LINE in whole:
         return whole.index(_END_OF_LINE), f"{column} Points Grade", said
     if any(map(BLACKBOARD_ID.search, whole)):

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from dslab.marks.assignment import total
+from dslab.marks.decisions.sheet import FILE
 from dslab.marks.manual_marks import Mark
 from dslab.marks.mark_tables import read_marks
 from dslab.marks.marking.combine import Combined, Numbered
@@ -32,12 +34,21 @@ def read_all_marks(
             log.lines.extend(lines)
             log.doubts.extend(doubt.for_roster(matching.rows_of) for doubt in doubts)
             from_tables += [(table, mark) for mark in _checked(marks, hand_ins, most, matching)]
+    from_tables += [(len(rules.marks), mark) for mark in _decided(hand_ins, matching, rules)]
     combined = Combined(hand_ins, rules.marks, from_tables, "".join(rules.names[:1]), rules.history.files)
     log.lines.extend(combined.lines)
     log.routine.update(combined.routine)
     log.doubts.extend(combined.doubts)
     in_order = sorted(combined.marks, key=lambda numbered: _order(numbered, combined.hand_ins, rules))
     return combined.hand_ins, in_order, combined.saved
+
+
+def _decided(hand_ins: Mapping[str, Entry], matching: Matching, rules: Rules) -> Iterator[Mark]:
+    for code, where, exercise, points, remark in rules.decided.marks:
+        for name in matching.with_code(code):
+            so_far = total(check["points"] for check in checks_named(hand_ins[name], exercise))
+            given, student = so_far if points is None else points, matching.called(name)
+            yield Mark(FILE, where, student, Target((name,)), "points", given, exercise, remark, "", origin="decision")
 
 
 def _checked(

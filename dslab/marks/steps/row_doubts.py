@@ -6,7 +6,6 @@ mark: `class_holds` has found the students whom their causes affect.
 
 from __future__ import annotations
 
-import math
 from collections.abc import Callable, Iterator
 
 from dslab.marks.gradebook_rows import Settled
@@ -14,8 +13,6 @@ from dslab.marks.holds.doubts import Doubt
 from dslab.marks.overrides import has_points, lacks_short_answers
 from dslab.marks.results import Entry, unmarked, waiting_for_python
 from dslab.marks.text import some, some_names, visible
-
-_ABOVE_MAXIMUM = "with the manual marks, the points exceed the assignment's maximum"
 
 
 def row_doubts(settled: Settled) -> Iterator[Doubt]:
@@ -112,13 +109,6 @@ def _odd_results(settled: Settled) -> Iterator[Doubt]:
         lambda hand_in: lacks_short_answers(hand_in) and not hand_in.get("problem"),
         "only marks for answers on paper count, since there is no notebook; enter the short questions too",
     )
-    yield from about(
-        "above-maximum", lambda hand_in: hand_in["points"] > hand_in.get("max_points", math.inf), _ABOVE_MAXIMUM
-    )
-    for row, own in settled.counted.items():
-        shared = settled.hand_ins.get(own["name"])
-        if own["points"] > (settled.most or math.inf) and not (shared and shared["points"] == own["points"]):
-            yield Doubt("above-maximum", (row,), f"{settled.matching.student(row)}: {_ABOVE_MAXIMUM}.")
 
 
 def _empty_rows(settled: Settled) -> Iterator[Doubt]:

@@ -14,12 +14,12 @@ from dslab.marks.platforms.tables import Rows
 
 
 class DecidedMark(NamedTuple):
-    """The points that the lecturer has decided for one exercise of the attempt with this code."""
+    """The points that the lecturer has decided for one exercise of the attempt with this code; None keeps them."""
 
     code: str
     where: str
     exercise: str
-    points: float
+    points: float | None
     remark: str
 
 

@@ -11,6 +11,7 @@ from enum import Enum, auto
 
 from dslab.marks.gradebook_column import Book
 from dslab.marks.gradebook_rows import Settled
+from dslab.marks.holds.class_holds import too_high
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Held
 from dslab.marks.platforms.headings import number_of
@@ -82,6 +83,9 @@ class Comparison:
             self.compare(row, ours.get(row, ""), settled.most, is_lost and cell.expected != EXCUSED)
         entry = {"remark": ACCEPTED, "accepted": True}
         settled.amend({row: [{"now": given, **entry}] for row, given in self.accepted.items()})
+        for row, given in self.accepted.items():
+            if settled.most and given > settled.most + settled.rules.extra_points:
+                settled.doubts.extend([too_high(settled.roster, row, given, settled.most)])
         self._raise_differences()
         self._leave_alone([row for row in uploads.cells if isinstance(settled.mark(row), Held)])
         self._doubts.extend(self._excused_after_export())

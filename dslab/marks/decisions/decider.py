@@ -1,0 +1,267 @@
+"""Applies the decisions about one piece of work, and holds each mark whose decision was made on other facts."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from dslab.marks.decisions.answers import FROM_EARLIER_EDITION, IGNORE, RIGHT, Answer, read_answers, student_in
+from dslab.marks.decisions.facts import (
+    NONE,
+    Facts,
+    Marks,
+    as_text,
+    changes_in,
+    differences,
+    facts_of,
+    listed,
+    rule_facts,
+)
+from dslab.marks.decisions.grounds import Grounds, automatic_grounds
+from dslab.marks.decisions.sheet import Sheet
+from dslab.marks.gradebook_rows import Settled, settle
+from dslab.marks.holds.class_holds import raise_too_high
+from dslab.marks.holds.doubt_kinds import ATTEMPT, EXERCISE, KINDS, RULE, TIME, TOTAL
+from dslab.marks.holds.doubts import Doubt
+from dslab.marks.holds.value import Final
+from dslab.marks.identity.history import History
+from dslab.marks.platforms.roster import Roster
+from dslab.marks.results import Entry
+from dslab.marks.steps.rules import Decided, DecidedMark, Rules
+from dslab.marks.text import visible
+
+_ABOUT_ATTEMPTS = (IGNORE, ATTEMPT, TIME, EXERCISE)  # in the order in which they act
+
+
+@dataclass
+class Upgrade:
+    """What an earlier edition has left, to be converted once.
+
+    Attributes:
+        confirmed: by kind of hold, the students whom a `confirm` line names.
+        exported: by student, their entry in that edition's last export.
+    """
+
+    confirmed: Mapping[str, Collection[int]] = field(default_factory=dict)
+    exported: Mapping[int, Mapping[str, Any]] = field(default_factory=dict)
+
+
+class Decider:
+    """The decisions about one piece of work. `settle`, `note_facts` and `close` are called in this order.
+
+    Args:
+        work: its name in the sheet; "" if it has the sheet to itself.
+
+    Attributes:
+        facts: by student, those of today.
+        totals: by student, the answer that has set their total.
+
+    Raises:
+        GradebookError: from any method, if a row cannot be meant as it is.
+    """
+
+    def __init__(self, sheet: Sheet, work: str, roster: Roster, history: History, upgrade: Upgrade | None) -> None:
+        self.sheet, self.work, self.roster, self.upgrade = sheet, work, roster, upgrade
+        self._history, self._notes = history, list[str]()
+        self._answers = read_answers(sheet.rows_for(work), self._find, self._notes)
+        students = ((student_in(cell, self._find), stored) for cell, stored in sheet.record.get(work, {}).items())
+        self._stored = {row: stored for row, stored in students if row is not None}
+        self.facts: dict[int, Facts] = {}
+        self.totals = {answer.student: answer for answer in self._of_kind(TOTAL) if answer.student is not None}
+        self.grounds: dict[int, Grounds] = {}
+        self.rule_doubts: list[Doubt] = []
+
+    def _find(self, name: str) -> list[int]:
+        return self.roster.find([name]) or self._history.rows(name, self.roster)
+
+    def _of_kind(self, *kinds: str) -> list[Answer]:
+        return [answer for answer in self._answers if answer.kind in kinds]
+
+    def settle(self, results: Sequence[Entry], rules: Rules, excused: Collection[int]) -> Settled:
+        """Return the class with the decisions about its attempts."""
+        settled = settle(results, self.roster, replace(rules, decided=self._decided()), excused)
+        for kind in _ABOUT_ATTEMPTS:
+            if new := [answer for answer in self._of_kind(kind) if not answer.facts]:
+                for answer in new:
+                    self._bind_to_attempt(answer, settled)
+                settled = settle(results, self.roster, replace(rules, decided=self._decided()), excused)
+        if broken := self._broken_for_good(settled):  # such a file counts as 0 points, to which a bonus then adds
+            results = [hand_in | {"added": []} if hand_in["name"] in broken else hand_in for hand_in in results]
+            settled = settle(results, self.roster, settled.rules, excused)
+        return settled
+
+    def _decided(self) -> Decided:
+        def bound(kind: str) -> list[Answer]:
+            return [answer for answer in self._of_kind(kind) if answer.facts]
+
+        marks = []
+        for answer in bound(EXERCISE):
+            code, row = answer.facts.get("counts", NONE), answer.row
+            points = None if answer.decision == RIGHT else answer.points()
+            marks.append(DecidedMark(code, row.where, row["question"], points, row["remark"]))
+        return Decided(
+            ignored={answer.decision for answer in bound(IGNORE)},
+            chosen={answer.decision for answer in bound(ATTEMPT)},
+            times={answer.facts.get("counts", NONE): answer.time() for answer in bound(TIME)},
+            marks=marks,
+        )
+
+    def _bind_to_attempt(self, answer: Answer, settled: Settled) -> None:
+        """Note the facts of a row that the lecturer has added."""
+        facts = {"code": answer.decision} if answer.student is None else facts_of(settled, answer.student)
+        if answer.kind in (TIME, EXERCISE):
+            facts = self._stored.get(answer.student or 0, {}).get("final", facts)
+        answer.row.cells["facts"] = as_text(facts)
+        if answer.kind == IGNORE and answer.decision not in (*settled.matching.codes.values(), *_downloads(settled)):
+            raise answer.error("no attempt or download has this code; copy one from the front page")
+
+    def _broken_for_good(self, settled: Settled) -> set[str]:
+        rows = {row for row in self._converted(settled, "problem") if "problem" in settled.doubts.holding(row)}
+        for answer in self._of_kind(RIGHT):
+            if answer.reason == "problem" and answer.student is not None:
+                changed = differences(answer.facts, facts_of(settled, answer.student), answer.bound_to)
+                if not changed and "problem" in settled.doubts.holding(answer.student):
+                    rows.add(answer.student)
+        return {name for name, match in settled.matches.items() if match.rows and rows.issuperset(match.rows)}
+
+    def _converted(self, marks: Marks, kind: str) -> list[int]:
+        """A `confirm` line was written for the files that the earlier edition had."""
+        rows = self.upgrade.confirmed.get(kind, ()) if self.upgrade else ()
+        return [row for row in rows if _has_only_earlier_files(marks, row)]
+
+    def note_facts(self, marks: Marks) -> None:
+        """Note what the semester file's adjustments are about, before they are entered."""
+        self.facts = {row: facts_of(marks, row) for row in self.roster.students}
+        for kind in self.upgrade.confirmed.keys() - {"too-high"} if self.upgrade else ():
+            marks.doubts.confirm(kind, self._converted(marks, kind))
+
+    def close(self, marks: Marks, most: float | None, extra_points: float) -> None:
+        """Apply the other decisions, after all adjustments. No mark above `most` and `extra_points` stays final."""
+        lapses: dict[int, list[str]] = defaultdict(list)
+        for row, facts in self.facts.items():
+            self.grounds[row] = self._grounds_of(marks, row)
+            lapses[row] += self.grounds[row].lapsed()
+            kinds = [kind for kind in marks.doubts.holding(row) if KINDS[kind].question == TOTAL]
+            holds = listed(set(kinds) - {"regraded", "too-high"})
+            self.facts[row] = facts | {"changes": changes_in(marks.counted.get(row, {})), "holds": holds}
+        self.rule_doubts = [
+            doubt for doubt in (*marks.doubts, *marks.doubts.spared) if KINDS[doubt.kind].question == RULE
+        ]
+        self._check_usable(marks)
+        for answer in self._of_kind(ATTEMPT, EXERCISE):
+            lapses[answer.student or 0] += self._lapse_of(answer)
+        for row, answer in self.totals.items():
+            lapses[row] = self._enter_total(marks, row, answer)  # nothing before it matters any more
+        for row in (row for row in lapses if lapses[row] and row not in marks.excused):
+            student = visible(self.roster.called(row), 120)
+            marks.doubts.raise_doubt("regraded", [row], f"{student}: {', and '.join(lapses[row])}.")
+        self._keep_earlier_bonuses(marks)
+        raise_too_high(marks, self.roster, most, extra_points)
+        self._confirm(marks)
+        marks.doubts.extend(Doubt("rule", (), note) for note in self._notes)
+
+    def _grounds_of(self, marks: Marks, row: int) -> Grounds:
+        hand_in: Mapping[str, Any] = marks.counted.get(row, {})
+        grounds = Grounds(self._stored.get(row, {}), self.facts[row], hand_in)
+        if self.upgrade and (earlier := self.upgrade.exported.get(row, {}).get("grounds")):
+            grounds.take_over(earlier, automatic_grounds(hand_in), _has_only_earlier_files(marks, row))
+        return grounds
+
+    def _check_usable(self, marks: Marks) -> None:
+        """Refuse a decision that would have no effect, since the lecturer would take the mark for settled."""
+        for answer in self._of_kind(ATTEMPT, TIME, EXERCISE):
+            if not isinstance(marks, Settled):
+                raise answer.error('work in a `table` has no hand-ins; write "total" under `question`')
+            files = answer.facts.get("files", "").split()
+            theirs = [marks.matching.codes[name] for name in marks.matching.claims.get(answer.student or 0, ())]
+            if answer.kind == ATTEMPT and answer.decision not in (*files, *theirs):
+                raise answer.error(f"the student has no attempt with this code; write one of {', '.join(theirs)}")
+            if answer.kind != ATTEMPT and answer.facts.get("counts", NONE) == NONE:
+                raise answer.error('no answers counted for this student; decide the "attempt" or the "total" instead')
+
+    def _lapse_of(self, answer: Answer) -> list[str]:
+        changed = differences(answer.facts, self.facts[answer.student or 0], answer.bound_to)
+        decision = visible(f"{answer.row['question']}: {answer.row['decision']}", 120)
+        return [f'since "{decision}" was decided, {changed}'] if changed else []
+
+    def _enter_total(self, marks: Marks, row: int, answer: Answer) -> list[str]:
+        """A total does not say whose a stray file is, or what a table means."""
+        if not answer.facts:
+            answer.row.cells["facts"] = as_text(self.facts[row] | self._stored.get(row, {}).get("final", {}))
+        unanswered = {"whose", "table"} - {answer.reason}
+        kept = [replace(doubt, rows=(row,)) for doubt in marks.doubts if doubt.kind in unanswered and row in doubt.rows]
+        marks.amend({row: [{"now": answer.points(), "remark": answer.row["remark"]}]})
+        marks.doubts.extend(kept)
+        return self._lapse_of(answer)
+
+    def _keep_earlier_bonuses(self, marks: Marks) -> None:
+        """An earlier edition held only an amount above the maximum, and not a sum."""
+        if not self.upgrade:
+            return
+        named = self._converted(marks, "too-high")
+        for row, hand_in in marks.counted.items():
+            was_final = "too-high" not in marks.doubts.holding(row) and _has_only_earlier_files(marks, row)
+            exported = self.upgrade.exported.get(row, {}).get("points")
+            if was_final or (row in named and exported in (None, hand_in["points"])):
+                marks.doubts.confirm("too-high", [row])
+
+    def _confirm(self, marks: Marks) -> None:
+        """End the holds that were answered with "right". If the facts have changed since, say so instead."""
+        stale = []
+        for answer in self._of_kind(RIGHT):
+            rows = self._covered_by(answer, marks)
+            is_rule = KINDS[answer.reason].question == RULE
+            now = rule_facts(marks, answer.reason, self.rule_doubts) if is_rule else self.facts[answer.student or 0]
+            if changed := differences(answer.facts, now, answer.bound_to):
+                stale.append((answer, rows, changed))
+            else:
+                marks.doubts.confirm(answer.reason, rows)
+        for answer, rows, changed in stale:
+            if held := [row for row in rows if answer.reason in marks.doubts.holding(row)]:
+                who = answer.row["student"] if answer.student is None else self.roster.called(answer.student)
+                source = "confirmed" if FROM_EARLIER_EDITION in answer.facts else f'called "{RIGHT}"'
+                marks.doubts.raise_doubt(
+                    answer.reason, held, f"{visible(who, 120)}: since this was {source}, {changed}."
+                )
+
+    def _covered_by(self, answer: Answer, marks: Marks) -> Sequence[int]:
+        if answer.student is None:
+            return self.roster.students
+        is_about_hand_in = KINDS[answer.reason].question in _ABOUT_ATTEMPTS
+        return team_of(marks, answer.student) if is_about_hand_in else [answer.student]
+
+    def to_store(self, marks: Marks) -> dict[int, dict[str, Any]]:
+        """Return by student what the next run needs to know about the adjustments."""
+        stored = {row: grounds.to_store(isinstance(marks.mark(row), Final)) for row, grounds in self.grounds.items()}
+        return {row: notes for row, notes in stored.items() if notes}
+
+
+def team_of(marks: Marks, row: int) -> list[int]:
+    """Return everybody who shares a student's hand-ins."""
+    if not isinstance(marks, Settled):
+        return [row]
+    theirs = marks.matching.claims.get(row, ())
+    return sorted({row, *(member for name in theirs for member in marks.matches[name].rows)})
+
+
+def _downloads(settled: Settled) -> Iterable[str]:
+    return settled.rules.attempts.downloads
+
+
+def _has_only_earlier_files(marks: Marks, row: int) -> bool:
+    if not isinstance(marks, Settled):
+        return True
+    theirs = [marks.hand_ins[name] for name in marks.matching.claims.get(row, ())]
+    return all("former" in hand_in or "content" not in hand_in for hand_in in theirs)
+
+
+def upgrade_from(last: Mapping[str, Any], roster: Roster, confirmed: Mapping[str, Collection[int]]) -> Upgrade:
+    """Return what there is to convert. `last` is the earlier edition's export.json, if there is one."""
+    exported = {}
+    for student in last.get("students", ()):
+        rows = roster.find(student[part] for part in ("login", "mail", "id", "name"))
+        if len(rows) == 1:
+            exported[rows[0]] = student
+    return Upgrade({**confirmed, "team": roster.students}, exported)  # that edition raised no such doubt

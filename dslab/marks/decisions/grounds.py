@@ -1,0 +1,76 @@
+"""Notes the facts on which each adjustment was made, and says when they have changed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from dslab.marks.decisions.facts import OPEN, Facts, automatic_points, differences
+from dslab.marks.text import points_text, visible
+
+_OF_WHOLE = ("files", "counts", "score", "written", "late")
+_OF_EXERCISE = ("files", "counts", "checks")
+
+
+class Grounds:
+    """One student's adjustments, from the semester file or from a table of marks.
+
+    Args:
+        stored: what `to_store` returned at the last run.
+        facts: those of today.
+    """
+
+    def __init__(self, stored: Mapping[str, Any], facts: Facts, hand_in: Mapping[str, Any]) -> None:
+        self._final: Facts | None = stored.get("final")
+        self._facts = facts
+        self._now = dict(_adjustments(hand_in, facts))
+        self._then = {label: self._when_made(label, stored.get("adjustments", {})) for label in self._now}
+
+    def _when_made(self, label: str, stored: Mapping[str, Facts]) -> Facts:
+        """A new adjustment answers the mark that the student saw last, although a new file may arrive with it."""
+        now = self._now[label]
+        then = stored.get(label) or (now if "checks" in now else self._final) or now
+        if then.get("written") == OPEN and not label.startswith("new total"):  # a bonus may come before the marking
+            return then | {"written": now["written"]}
+        return {name: then[name] for name in now if name in then}
+
+    def take_over(self, earlier: Mapping[str, str], automatic: Mapping[str, str], is_same_file: bool) -> None:
+        """Keep the holds that follow from the grounds of edition 2027.5, which were only the automatic points."""
+        for label in earlier.keys() & self._now.keys():
+            name = "checks" if "checks" in self._now[label] else "score"
+            if earlier[label] != automatic[label]:
+                self._then[label] = self._then[label] | {name: earlier[label]}
+            elif not is_same_file:
+                self._then[label] = self._then[label] | {"files": ""}
+
+    def lapsed(self) -> Iterator[str]:
+        """Yield a sentence for each adjustment whose facts have changed."""
+        for label, now in self._now.items():
+            if changed := differences(self._then[label], now, now):
+                yield f"since the {visible(label, 200)} was decided, {changed}"
+
+    def to_store(self, is_final: bool) -> dict[str, Any]:
+        """Return what the next run needs."""
+        stored: dict[str, Any] = {"adjustments": self._then} if self._then else {}
+        return stored | {"final": self._facts} if is_final else stored
+
+
+def _marks_with_labels(hand_in: Mapping[str, Any]) -> Iterator[tuple[str, Mapping[str, Any]]]:
+    for mark in (mark for mark in hand_in.get("added", ()) if "given" in mark):
+        kind = "bonus" if mark["given"] >= 0 else "deduction"
+        if "now" in mark:
+            kind = f"mark for {mark['title']}" if "title" in mark else "new total"
+        remark = f' ("{mark["remark"]}")' if mark["remark"] else ""
+        yield f"{kind} of {points_text(abs(mark['given']) if kind == 'deduction' else mark['given'])}{remark}", mark
+
+
+def _adjustments(hand_in: Mapping[str, Any], facts: Facts) -> Iterator[tuple[str, Facts]]:
+    for label, mark in _marks_with_labels(hand_in):
+        names = _OF_EXERCISE if "checks" in mark else _OF_WHOLE
+        own = facts | {"checks": automatic_points(hand_in, mark.get("checks"))}
+        yield label, {name: own[name] for name in names if name in own}
+
+
+def automatic_grounds(hand_in: Mapping[str, Any]) -> dict[str, str]:
+    """Return the grounds as edition 2027.5 would note them today."""
+    return {label: automatic_points(hand_in, mark.get("checks")) for label, mark in _marks_with_labels(hand_in)}

@@ -1,0 +1,143 @@
+"""Reads and writes decisions.csv, and the record that goes with it. A row that somebody has written into is kept."""
+
+from __future__ import annotations
+
+import csv
+import json
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from dslab.common.outputs import make_folder, replace_file
+from dslab.marks.platforms.headings import key
+from dslab.marks.platforms.tables import GradebookError, Rows, csv_text, read_bytes, rows_in
+
+FILE = "decisions.csv"
+RECORD = "export/decisions.json"  # in a folder of reports or of final marks
+COLUMNS = ("work", "student", "question", "decision", "remark", "evidence", "reason", "facts")
+_NEEDED = ("student", "question", "decision")
+_OURS = set(COLUMNS) - {"decision", "remark"}
+_SCHEMA = 1
+_PRIVATE = 0o600
+
+
+@dataclass(eq=False)
+class Row:
+    """The cells of one row by their headings. `where` is how a message about it begins."""
+
+    cells: dict[str, str]
+    where: str = ""
+
+    def __getitem__(self, column: str) -> str:
+        return self.cells.get(column, "")
+
+    @property
+    def is_untouched(self) -> bool:
+        """Whether dslab wrote all that is in it."""
+        return bool(self["facts"]) and not any(cell for column, cell in self.cells.items() if column not in _OURS)
+
+
+class Sheet:
+    """One file of decisions, which need not exist yet.
+
+    Attributes:
+        record: by work, what dslab has noted about its adjustments.
+        has_record: there is a stored one. Otherwise, any marks are those of an earlier edition.
+
+    Raises:
+        GradebookError: one of the two files cannot be read.
+    """
+
+    def __init__(self, path: Path, record: Path | None) -> None:
+        self.path, self._record_path = path, record
+        self._is_in_reports = record == path.parent / RECORD
+        self._data = read_bytes(path) if path.exists() else b""
+        self._headings, self.rows = self._parse()
+        self._as_read = self._text()
+        self.has_record = bool(record and record.exists())
+        self.record: dict[str, Any] = _read_record(record) if record and self.has_record else {}
+
+    def _parse(self) -> tuple[list[str], list[Row]]:
+        table = rows_in(self._data, str(self.path), _known_headings) if self._data.strip() else []
+        numbered = [(number, cells) for number, cells in enumerate(_in_columns(table), 1) if any(cells)]
+        if not numbered:
+            return list(COLUMNS), []
+        width = max(len(cells) for _, cells in numbered)
+        written = [*map(key, numbered[0][1]), *[""] * width][:width]
+        headings = [name or f"column {place + 1}" for place, name in enumerate(written)]
+        if wrong := [name for name in _NEEDED if headings.count(name) != 1]:
+            raise GradebookError(f'{self.path}: it needs exactly one column headed "{wrong[0]}"; restore its first row')
+        rows = [
+            Row(dict(zip(headings, cells, strict=False)), f"{self.path}, row {number}")
+            for number, cells in numbered[1:]
+        ]
+        return list(dict.fromkeys([*headings, *COLUMNS])), rows
+
+    def _text(self) -> str:
+        return csv_text([self._headings, *([row[name] for name in self._headings] for row in self.rows)])
+
+    def rows_for(self, work: str) -> list[Row]:
+        """Return the rows about one piece of work. Without a name, it is the only one in this file."""
+        return [row for row in self.rows if not work or key(row["work"]) in ("", key(work))]
+
+    @property
+    def has_open_rows(self) -> bool:
+        """Whether a row waits for the lecturer."""
+        return any(not row["decision"] for row in self.rows)
+
+    def save(self) -> str:
+        """Write both files. Return "", or a sentence if that cannot be done."""
+        try:
+            text = self._text()
+            # Reports always have the file, so that the lecturer can add a row.
+            if text != self._as_read or (self._is_in_reports and not self.path.exists()):
+                if self.path.exists() and read_bytes(self.path) != self._data:
+                    return f"{self.path} was changed while this command ran; run it again."
+                replace_file(self.path, "\ufeff" + text, mode=_PRIVATE)
+            if self._record_path:
+                write_record(self._record_path, self.record)
+        except OSError as error:
+            return f"{self.path} is not up to date ({error.strerror}); close it, and run this command again."
+        return ""
+
+
+def sheet_in(reports: Path) -> Sheet:
+    """Return the sheet of a folder of reports."""
+    return Sheet(reports / FILE, reports / RECORD)
+
+
+def write_record(path: Path, works: dict[str, Any]) -> None:
+    """Write the record that goes with a sheet. Raises OSError."""
+    make_folder(path.parent, private=True)
+    text = json.dumps({"schema": _SCHEMA, "works": works}, indent=1, ensure_ascii=False, sort_keys=True)
+    replace_file(path, text + "\n", mode=_PRIVATE)
+
+
+def _read_record(path: Path) -> dict[str, Any]:
+    try:
+        stored = json.loads(path.read_bytes())
+        if stored["schema"] > _SCHEMA:
+            raise ValueError
+        return dict(stored["works"])
+    except (OSError, ValueError, KeyError, TypeError):
+        raise GradebookError(f"{path}: the file is damaged or from a newer version; restore your backup") from None
+
+
+def _known_headings(rows: Rows) -> int:
+    first = next(filter(any, rows), [])
+    is_one_column = all(not any(row[2:]) for row in rows) and "," in "".join(first[:1])
+    return sum(key(cell) in COLUMNS for cell in first) + len(COLUMNS) * is_one_column
+
+
+def _in_columns(rows: Rows) -> Rows:
+    """A spreadsheet that expects semicolons shows each line in one cell, so the decision is typed beside that."""
+    if not rows or "," not in "".join(rows[0][:1]):
+        return rows
+    split = [next(csv.reader(row[:1]), []) for row in rows]
+    if "decision" not in split[0]:
+        return rows
+    place = split[0].index("decision")
+    for cells, row in zip(split[1:], rows[1:], strict=True):
+        if (typed := "".join(row[1:2])) and len(cells) > place:
+            cells[place] = typed
+    return split

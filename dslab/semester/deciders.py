@@ -1,0 +1,76 @@
+"""Finds the decisions about each source of the semester file, and what an earlier edition has left to convert."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from dslab.marks.decisions.decider import Decider, upgrade_from
+from dslab.marks.decisions.sheet import FILE, RECORD, Sheet
+from dslab.marks.export_record import Export
+from dslab.marks.holds.doubts import Doubt
+from dslab.marks.identity.history import History
+from dslab.marks.platforms.headings import key
+from dslab.marks.text import visible
+from dslab.semester.people import Class, People
+from dslab.semester.plan import Plan, Source, Work
+
+LAST_RUN = "last-run.json"
+
+
+def for_reports(source: Source, work: Work, course: Class, people: People, export: Export) -> Decider:
+    """Return the decisions in a folder of reports."""
+    sheet = export.sheet = course.sheets.get(source.path.resolve()) or export.sheet
+    course.sheets[source.path.resolve()] = sheet
+    upgrade = None if sheet.has_record else upgrade_from(export.last, people, _confirmed(source, course, people))
+    name = _name_in_sheet(source, work) if course.is_shared(source.path) else ""
+    return Decider(sheet, name, people, export.history, upgrade)
+
+
+def for_table(source: Source, work: Work, course: Class, people: People) -> Decider:
+    """Return the decisions about work in a `table`, which stand beside the semester file."""
+    path = source.section.folder / FILE
+    if path not in course.sheets:
+        course.sheets[path] = Sheet(path, course.out and course.out / RECORD)
+    sheet, history = course.sheets[path], History()
+    history.add_class(course.ever_listed())
+    has_earlier_marks = bool(course.out and (course.out / LAST_RUN).exists())
+    is_old = not sheet.has_record and (has_earlier_marks or (bool(source.confirmations) and not path.exists()))
+    upgrade = upgrade_from({}, people, _confirmed(source, course, people)) if is_old else None
+    return Decider(sheet, _name_in_sheet(source, work), people, history, upgrade)
+
+
+def _name_in_sheet(source: Source, work: Work) -> str:
+    return work.name if len(work.sources) == 1 else f"{work.name}, {source.name}"
+
+
+def _confirmed(source: Source, course: Class, people: People) -> dict[str, set[int]]:
+    confirmed = defaultdict(set)
+    for line in source.confirmations:
+        confirmed[line.kind].update(course.confirmed(line, people))
+    return confirmed
+
+
+def on_confirm_lines(source: Source, decider: Decider) -> Iterator[Doubt]:
+    """Yield a note on the lines that have no effect any more."""
+    kinds = sorted({line.kind for line in source.confirmations if line.kind != "canvas-late" or line.students})
+    if kinds:
+        lines = ", ".join(f"`confirm.{kind}`" for kind in kinds)
+        said = f"has been converted into rows of {FILE}" if decider.upgrade else f"has no effect; use {FILE}"
+        yield Doubt("rule", (), f"{lines} {said}. Delete it once `semester` has run.")
+
+
+def check_works(plan: Plan, course: Class) -> None:
+    """Raise GradebookError for a decision in a shared sheet that names none of its pieces of work."""
+    names = defaultdict(set)
+    for work in plan.sittings:
+        for source in work.sources:
+            place = source.section.folder / FILE if "table" in source.section else source.path.resolve()
+            names[place].add(_name_in_sheet(source, work))
+    for place, sheet in course.sheets.items():
+        known = set(map(key, names[place])) | ({""} if len(names[place]) == 1 else set())
+        is_shared = place.name == FILE or len(names[place]) > 1
+        for row in sheet.rows if is_shared else ():
+            if row["decision"] and key(row["work"]) not in known and (row["work"] or key(row["question"]) == "total"):
+                choices = visible(" or ".join(f'"{name}"' for name in sorted(names[place])))
+                raise plan.section.error(f"{row.where} does not name its work; write {choices} under `work`")
