@@ -56,8 +56,8 @@ def on_confirm_lines(source: Source, decider: Decider) -> Iterator[Doubt]:
     kinds = sorted({line.kind for line in source.confirmations if line.kind != "canvas-late" or line.students})
     if kinds:
         lines = ", ".join(f"`confirm.{kind}`" for kind in kinds)
-        said = f"has been converted into rows of {FILE}" if decider.upgrade else f"has no effect; use {FILE}"
-        yield Doubt("rule", (), f"{lines} {said}. Delete it once `semester` has run.")
+        said = f"{FILE} takes the place of {lines}, which you can delete once `semester` has run."
+        yield Doubt("rule", (), said if decider.upgrade else f"{lines}: no longer read; decide in {FILE} instead.")
 
 
 def check_works(plan: Plan, course: Class) -> None:

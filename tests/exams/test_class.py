@@ -9,7 +9,6 @@ import zipfile
 import nbformat
 import pytest
 
-from dslab.commands.main import main
 from dslab.exams import notebook, pages
 from dslab.exams.audit import fingerprint
 from dslab.exams.compose import topics_in
@@ -22,6 +21,7 @@ from tests.exams.answers import CASES
 from tests.exams.many_exams import beliefs, sat
 from tests.exams.texts import texts_of
 from tests.grading.test_repacked import zipped
+from tests.marks import saved_rules
 
 SEED = "a phrase that nobody guesses"
 WORKSHEET = ("Identifier,Full name,Email address,Grade,Last modified (submission)\n"
@@ -31,7 +31,7 @@ WORKSHEET = ("Identifier,Full name,Email address,Grade,Last modified (submission
 
 
 def run(*arguments):
-    return main([str(one) for one in arguments])
+    return saved_rules.dslab(arguments)
 
 
 @pytest.fixture(scope="module")

@@ -9,13 +9,13 @@ import shutil
 
 import pytest
 
-from dslab.commands.main import main
 from dslab.exams.compose import PLANS, plan_for, topics_for
 from dslab.exams.folder import Folder
 from dslab.exams.outcomes import OUTCOMES, outcome_of_topic
 from dslab.exams.syllabus import read_syllabus
 from dslab.exams.templates import topics
 from tests.exams.many_exams import beliefs, sat
+from tests.marks import saved_rules
 
 TOPICS = ["availability", "quorums", "histories", "lost_updates"]
 CLASS = 'Username,Name\nae1,Anna Ek\nbl,"=Ben <b>Li</b>"\nae2,Anna Ek\n007,Cleo Ng\n'
@@ -26,7 +26,7 @@ PROBLEMS = ("# Quorums\nOutcomes: 2, 4\n\nWhy do two majorities meet?\n\n"
 
 
 def run(*arguments):
-    return main([str(one) for one in arguments])
+    return saved_rules.dslab(arguments)
 
 
 def files_of(folder, *patterns):

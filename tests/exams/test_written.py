@@ -113,6 +113,7 @@ def test_marks_reach_pages_and_gradebook_also_from_paper(home, capsys):
     assert export(home, marks) == expected
     assert "a written answer has no mark" in capsys.readouterr().err
     assert run("grade", home / "in", "--assignment", home / "exams", "--out", home / "out") == 0
+    assert export(home, marks) == expected
     for page in pages(home, "Anna"):
         assert "61.5 of 84 points" in page and "7.5 of 10 points" in page and "&lt;i&gt;Why?" in page
         assert "not marked" not in page.lower()

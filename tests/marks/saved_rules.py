@@ -4,6 +4,7 @@ import argparse
 from pathlib import Path
 from unittest.mock import patch
 
+from dslab.commands.main import main as dslab_main
 from dslab.marks import cli
 from dslab.marks.export_record import Export
 from dslab.marks.platforms.times import read_deadline, time_text
@@ -44,3 +45,9 @@ def main(arguments, command=cli.main):
 
 def with_semester_file(arguments):
     return main(arguments, gradebook.main)
+
+
+def dslab(arguments):
+    """Any command, of which `gradebook` takes these flags."""
+    name, *rest = map(str, arguments)
+    return with_semester_file(rest) if name == "gradebook" else dslab_main([name, *rest])

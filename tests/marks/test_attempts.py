@@ -3,12 +3,12 @@
 import pytest
 
 from dslab.grading.reading.regions import fingerprint
-from dslab.marks.identity.history import History
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.results import NO_TEXT, NOT_A_NOTEBOOK, UNCHANGED
 from dslab.marks.steps.attempts import choose_attempts, is_blank
 from dslab.marks.steps.log import Log
 from dslab.marks.steps.matching import match_students
+from dslab.marks.steps.rules import Rules
 from tests.semester.made_up import hand_in
 
 
@@ -32,8 +32,8 @@ def with_essay(result, points):
 
 def chosen(*results, best=False):
     """Return the points that count, and whether they are held."""
-    matching, hand_ins = match_students(results, Roster([["login"], ["anna"]], 0), History())
-    hand_ins, counted = choose_attempts(hand_ins, matching, best, log := Log())
+    matching, hand_ins = match_students(results, Roster([["login"], ["anna"]], 0), Rules())
+    hand_ins, counted = choose_attempts(hand_ins, matching, Rules(best=best), log := Log())
     assert [name for name in hand_ins if "replaced_by" not in hand_ins[name]] == [counted[1]["name"]]
     return counted[1]["points"], log.doubts.holding(1) == ("attempt",)
 

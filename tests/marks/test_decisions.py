@@ -129,7 +129,7 @@ def test_private_notes_reach_no_student():
 
 @pytest.mark.parametrize("year", [2025, 2027])
 def test_a_deadline_of_another_year_is_named(sheet, year):
-    assert sheet.fill("--due", f"{year}-10-16", *DUE[2:]) and f"check whether --due ({year}" in sheet.said
+    assert sheet.fill("--due", f"{year}-10-16", *DUE[2:]) and f"check whether `due` ({year}" in sheet.said
 
 
 def test_an_export_of_an_earlier_version_keeps_its_marks(sheet):
@@ -137,6 +137,7 @@ def test_an_export_of_an_earlier_version_keeps_its_marks(sheet):
     record = json.loads((sheet.folder / "reports/export.json").read_text("utf-8"))
     for table in record["rules"]["marks"]:
         del table["read"]
+    del record["flags"]
     sheet.table(json.dumps(record), "reports/export.json")
     sheet.table("student,bonus,shelf\nanna.ek,1,7\n", "reports/" + record["rules"]["marks"][0]["copy"])
     assert sheet.fill() == "_ 20 _" and '"shelf" contains "7", which could change a mark' in sheet.said

@@ -5,7 +5,6 @@ from urllib.parse import unquote
 import pytest
 
 from dslab.common.outputs import RECORD
-from dslab.marks import cli
 from dslab.marks.front_page import front_page_in
 from dslab.marks.reports import write_reports
 from dslab.marks.results import flag
@@ -34,11 +33,9 @@ def test_it_follows_marking_lateness_and_grading_again(folder):
     assert {"./filled.csv", "moodle-feedback.zip", "after-marking.html", "by-hand.html"} <= set(page.links)
     fill(folder, *DUE)
     page = front(folder)
-    assert page.concerns == ["late"] and "Ben Li 5 of 10" in page.text
-    report(folder, {ANNA: 6, BEN: 5})
-    assert front(folder).text == page.text.replace("Changed since the last export Ben Li: 7 before, 5 now ", "")
+    assert page.concerns == ["notes"] and "Ben Li 5 of 10" in page.text and "1 late hand-in" in page.text
     report(folder, {ANNA: 4, BEN: 5})
-    assert front(folder).concerns == ["outdated", "late"] and "./filled.csv" not in front(folder).links
+    assert front(folder).concerns == ["outdated", "replayed"] and "./filled.csv" not in front(folder).links
     fill(folder)
     assert front(folder).concerns == ["late"]
     (folder / "export.json").write_text("damaged", "utf-8")
@@ -73,7 +70,11 @@ def test_only_the_attempt_that_counts_is_to_be_marked(tmp_path):
     report(tmp_path, {f"Lab_anna_attempt_2025-12-0{day}-10-00-00_lab": day for day in (1, 2)})
     fill(tmp_path, book="Username,Grade\nanna,\n")
     page = front(tmp_path)
-    assert page.concerns == ["unread", "attempts"] and "2 written answers" in page.text
+    assert (
+        page.concerns == ["unread"]
+        and "1 student with several hand-ins" in page.text
+        and "2 written answers" in page.text
+    )
 
 
 @pytest.mark.parametrize(("right", "wrong", "concerns"), [(0, 2, []), (0, 4, ["hard-checks"]), (2, 4, [])])
@@ -94,15 +95,4 @@ def test_a_lecturers_own_index_stays(tmp_path):
     report(tmp_path, {ANNA: 6, BEN: 5})
     fill(tmp_path, *DUE)
     assert (tmp_path / "index.html").read_text("utf-8") == "mine"
-    assert front_page_in(tmp_path).name == "index-2.html" and "late" in front(tmp_path).concerns
-
-
-@pytest.mark.parametrize(
-    "line", ["R E --marks a.json b.json", "--marks a.json R --marks b.json E", "R E --marks *.json"]
-)
-def test_several_files_of_marks(tmp_path, monkeypatch, line):
-    monkeypatch.chdir(tmp_path)
-    for name in ("a.json", "b.json"):
-        (tmp_path / name).touch()
-    options = cli.read_options([*line.split(), "--column", "Grade", "--out", "filled.csv"])
-    assert list(map(str, [options.reports, options.gradebook, *options.marks])) == ["R", "E", "a.json", "b.json"]
+    assert front_page_in(tmp_path).name == "index-2.html" and "1 late hand-in" in front(tmp_path).text

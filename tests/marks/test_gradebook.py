@@ -10,7 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from dslab.marks.cli import GradebookError, add_marks, fill_gradebook, main
+from dslab.marks.cli import GradebookError, add_marks, fill_gradebook
+from tests.marks.saved_rules import main
 
 MOODLE = (
     "\ufeffIdentifier,\"Full name\",\"ID number\",\"Email address\",Status,Grade,\"Maximum Grade\"\r\n"
@@ -93,8 +94,7 @@ def test_nobody_gets_anybody_elses_points():
     filled, notes = fill_gradebook(text, results, "points")
     assert filled == text
     assert notes == [
-        "ben and ben@x: these hand-ins match the same student, so none counts yet; set aside each one that should not "
-        'count with `owners."NAME" = ""` in the work\'s entry, where NAME is its file or folder.',
+        "ben and ben@x: these hand-ins match the same student, so none counts until you decide which one does.",
         "cleo: the hand-in could not be graded (the file is empty).",
         'the hand-in "nobody" is from somebody who could not be identified; name the student under `owners`, or use "" '
         "if they are not in the class.",

@@ -4,7 +4,6 @@ import ast
 import csv
 import json
 import re
-import tomllib
 import zipfile
 from pathlib import Path
 
@@ -17,8 +16,6 @@ from dslab.marks.feedback_text import headline
 from dslab.marks.file_names import file_names
 from dslab.marks.front_page import Overview
 from dslab.marks.holds.doubt_kinds import FLAGS, KINDS, Effect
-from dslab.marks.holds.doubt_list import reasons_of
-from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.journal import FOLDER, keep_result
 from dslab.marks.reports import write_reports
 from dslab.marks.reports_folder import reports_folder
@@ -26,6 +23,7 @@ from dslab.marks.results import MACHINE, POINTS_HERE, flag, result_for
 from dslab.week.summary import print_summary
 from tests.marks.saved_rules import with_semester_file as gradebook
 from tests.semester import test_week
+from tests.semester.deciding import decide
 from tests.semester.made_up import hand_in, moodle, status, table, work, write
 
 week = test_week.week
@@ -70,24 +68,19 @@ def export(*options):
 
 
 def outputs():
-    """Return the text of all that anybody reads, by file. The stored results and Gradescope's files need points."""
+    """Return the text of all that anybody reads, by file, except for the few files that need the points."""
     texts = {}
     for path in filter(Path.is_file, Path().rglob("*")):
         if path.suffix == ".zip":
             with zipfile.ZipFile(path) as archive:
                 texts[path.as_posix()] = "".join(archive.read(name).decode() for name in archive.namelist())
-        elif not {"results.json", FOLDER, "gradescope"} & set(path.parts):
+        elif not {"results.json", FOLDER, "gradescope", "decisions.csv", "decisions.json"} & set(path.parts):
             texts[path.as_posix()] = path.read_text("utf-8")
     return texts
 
 
 def showing(total):
     return {name for name, text in outputs().items() if total in text}
-
-
-def pasted(text):
-    """Return the lines that the terminal's list offers for the semester file."""
-    return "\n".join(re.findall(r"(?m)^ {4,6}(\S.*)$", text)) + "\n"
 
 
 @pytest.mark.parametrize("has_file", [False, True])
@@ -158,15 +151,19 @@ def test_grading_alone_shows_no_total_for_a_held_mark(case, more, capsys):
 UNCHECKED = {"flags": [flag("not-checked", "could not judge", "e2-check")]}
 
 
-def test_the_offered_semester_file_works_when_it_is_pasted(capsys):
+def test_the_printed_rules_work_when_they_are_pasted(capsys):
     late = {"handed_in": "2026-10-17 12:00:00", "nbgrader_folder": "a"}
     grade(hand_in("a", 9, 0, **late, **UNCHECKED), hand_in("b", 9, 8, **late | {"nbgrader_folder": "b"}))
     canvas("a", "b")
     write("tables/bonus.csv", "student,bonus\nb,1\n")
     rules = ["--due", "2026-10-16 23:59", "--late-penalty", "10", "--grace", "5", "--time-zone", "Europe/Berlin"]
     assert export(*rules, "--attempt", "best", "--marks", "tables/bonus.csv") == {"b": "16"}
-    write("semester.toml", pasted(capsys.readouterr().err))
-    assert export() == {"a": "7", "b": "16"} and "held" not in capsys.readouterr().err
+    lines = re.findall(r"(?m)^    (\w+ = .*\n)", capsys.readouterr().err)
+    top = [line for line in lines if line.startswith("time_zone")]
+    rest = [line for line in lines if line not in top]
+    write("semester.toml", 'class = "book.csv"\n' + "".join(top) + work("hw", 1, "".join(rest)))
+    decide("hw", "unchecked")
+    assert export() == {"a": "7", "b": "16"} and "still apply" not in capsys.readouterr().err
     Path("hw/export.json").unlink()  # so only the file has the rules
     assert export() == {"a": "7", "b": "16"}
 
@@ -184,15 +181,15 @@ def test_the_file_that_week_offers_without_any_class_list_works_too(week, rules)
 
 
 @pytest.mark.parametrize("count", [2, 40])
-def test_one_line_confirms_one_reason_for_many(count, capsys):
+def test_one_entry_lists_one_reason_for_many(count, capsys):
     logins = [f"s{at}" for at in range(count)]
     grade(*(hand_in(login, 9, 0, **UNCHECKED) for login in logins))
     canvas(*logins)
     write("class.csv", "Name,Login\n" + "".join(f"Student {login},{login}\n" for login in logins))
-    assert status(work("hw", 1, 'confirm.unchecked = ["s0"]')) == 0
+    assert status(work("hw", 1)) == 0
     listed = capsys.readouterr().err
     assert listed.count("held in hw: ") == 1 and max(map(len, listed.splitlines())) < 250
-    assert status(work("hw", 1, pasted(listed))) == 0
+    assert decide("hw", "unchecked") == count and status(work("hw", 1)) == 0
     assert {row["status"] for row in table()} == {"final"}
 
 
@@ -215,6 +212,7 @@ def test_a_difference_on_the_platform_reaches_the_feedback_and_outlasts_a_regrad
         assert showing(HELD_TOTAL) <= {"hw/index.html", "hw/export/platform.json"}  # which ask and remember
         assert KINDS["platform"].for_student in outputs()["hw/students/a.html"]
         grade(*hand_ins)
+        export()
 
 
 def test_an_appeal_does_not_count_twice_once_the_check_is_repaired():
@@ -223,7 +221,7 @@ def test_an_appeal_does_not_count_twice_once_the_check_is_repaired():
     write("appeals.csv", "student,bonus,remark\na,10,The check was wrong.\n")
     assert export("--marks", "appeals.csv") == {"a": "20", "b": "17"}
     grade(hand_in("a", 10, 10), hand_in("b", 9, 8))
-    assert [row["score"] for row in table("hw/grades.csv")] == ["", "17"]
+    assert [row["score"] for row in table("hw/grades.csv")] == ["", ""]
     assert export() == export() == {"b": "17"}
 
 
@@ -235,7 +233,7 @@ def test_a_regrade_holds_the_marks_that_the_semester_file_has_changed():
     write("semester.toml", 'class = "book.csv"\n' + work("hw", 1, adjustment))
     assert export() == {"a": "11.37", "b": "17"}
     grade(*hand_ins)
-    assert [row["score"] for row in table("hw/grades.csv")] == ["", "17"] and showing(HELD_TOTAL) == set()
+    assert [row["score"] for row in table("hw/grades.csv")] == ["", ""] and showing(HELD_TOTAL) == set()
     assert export() == {"a": "11.37", "b": "17"}
 
 
@@ -269,12 +267,6 @@ def test_a_copied_server_is_not_among_the_notes_that_cost_no_points():
     grade(hand_in("a", 9, 4, flags=[flag("copied-server", "it is the course's Raft")]))
     page = Path("hw/students/a.html").read_text("utf-8")
     assert "No mark yet" in page and "cost you points" not in page
-
-
-def test_a_line_that_confirms_everybody_says_that_it_covers_later_cases():
-    (reason,) = reasons_of(Doubts([Doubt("unchecked", tuple(range(13)))]), str, str)
-    assert tomllib.loads(reason.confirmation) == {"confirm": {"unchecked": True}}
-    assert "every later case" in reason.confirmation
 
 
 def test_similar_code_is_information_in_week_and_semester(capsys):

@@ -65,7 +65,7 @@ def test_a_doubtful_extension_holds_only_a_student_who_needs_it():
 def test_a_later_time_for_the_same_file_holds_at_every_export():
     (result,) = handed_in(0)
     results, times = [result | {"digest": "same"}], {"s1": DUE - timedelta(days=2)}
-    history = History({"history": History().to_store({"s1": results[0]}, times)})
+    history = History({"history": History().to_store({"s1": results[0]}, times, {})})
     for _ in range(2):
         settled = settle(results, ROSTER, Rules(deadline=Deadline(DUE, 10), times=times, history=history))
         assert settled.doubts.holding(1) == ("lateness",)

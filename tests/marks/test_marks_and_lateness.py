@@ -103,7 +103,8 @@ def test_the_sheet_goes_question_by_question_and_its_marks_reach_gradebook_and_p
     assert "Half" not in sent_to(folder, 8) and f"=I am {BEN}" in sent_to(folder, 8)
     assert json.loads(min((folder / "gradescope").iterdir()).read_text("utf-8"))["score"] == 9.5
     assert fill(folder) == ["9.5", ""]
-    assert fill(folder, "--drop", "by-hand.csv") == ["", ""] and "Half" not in sent_to(folder, 7)
+    marks.unlink()
+    assert fill(folder) == ["", ""] and "Half" not in sent_to(folder, 7)
 
 
 def test_a_sheet_without_marks_is_said(folder, capsys):
@@ -212,7 +213,7 @@ def test_an_extension_moves_one_students_deadline(complete, capsys):
     (complete / "more.csv").write_text("Until,Student\n2025-12-07 10:00,ben\n")
     assert fill(complete, *DUE, "--extensions", complete / "more.csv") == ["6", "5"]
     for line, says in (("ben,6/12/2025", "time is not recognised"), ("bne,2025-12-06", "a unique student"),
-                       ("ben,2024-12-07", "before --due")):
+                       ("ben,2024-12-07", "before `due`")):
         (complete / "more.csv").write_text(line)
         assert fill(complete, *DUE, "--extensions", complete / "more.csv") is None and says in capsys.readouterr().err
 

@@ -19,6 +19,7 @@ from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
 from dslab.exams import cli as exam
 from dslab.grading import cli as grade
+from dslab.marks.cli import fill_gradebook
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal
 from dslab.marks.lateness import is_late_by
@@ -32,6 +33,7 @@ from dslab.semester import cli as semester
 from tests.cases import slow_case
 from tests.marks import saved_rules as gradebook
 from tests.marks.test_marks_and_lateness import ASSIGNMENT
+from tests.semester.deciding import as_stored
 
 INPUTS = Path(__file__).parents[1] / "inputs" / "moodle"
 SOURCES = Path(__file__).parents[2] / "notebooks" / "source"
@@ -277,6 +279,7 @@ def test_another_time_zone_and_a_spreadsheets_changes_are_named(download, fill):
 
 def test_a_bonus_does_not_cost_the_grade(download, fill):
     download("solo-slim")
+    as_stored()  # so the bonus is final without `extra_points`
     assert "Jürgen Müßig: Moodle skips a grade above" in fill(sheet("solo-worksheet"), "--marks", INPUTS / "bonus.csv")
     assert imported()[42] == 34
 
@@ -324,7 +327,7 @@ def test_an_ordinary_worksheet_raises_no_alarm(download, fill):
 
 def test_a_table_with_numbered_ids_is_no_worksheet():
     book = "ID,Grade,Max,Quiz (5)\nstud1,2,2,7.50\nstud2,1,2,-\n"
-    assert "stud1,2,2,7.50,9" in gradebook.fill_gradebook(book, [{"name": "stud1", "points": 9}], "Lab")[0]
+    assert "stud1,2,2,7.50,9" in fill_gradebook(book, [{"name": "stud1", "points": 9}], "Lab")[0]
 
 
 def test_exams_have_the_numbers_of_the_last_worksheet_and_never_those_of_one_with_groups(tmp_path, capsys):

@@ -24,7 +24,7 @@ def test_a_stored_export_keeps_its_marks_and_its_file(export):
     marks = {student["login"]: (student["points"], student["held"]) for student in export.last["students"]}
     points = {"anna": 35.5, "ben": 29, "cleo": 11.5, "dev": 35.5, "eli": 16, "fay": None}
     assert marks == {login: (mark, []) for login, mark in points.items()}
-    assert export.flags == export.rules and not export.is_weekly
+    assert export.flags == export.rules and not export.finds_marks
     assert (export.folder / "export.json").read_bytes() == (STORED / "export.json").read_bytes()
 
 
@@ -36,7 +36,7 @@ def test_its_marks_count_as_exported_although_it_has_no_record_of_uploads(export
 
 def test_what_a_record_says_itself_stands():
     record = {"weekly": True, "filled": "gradebook.csv", "granted": {"a": None}, "students": [{"held": ["lost"]}]}
-    assert upgraded_export(record) == record | {"may_hide_deleted_rules": False}
+    assert upgraded_export(record) == record
     cells = [{"shown": "0", "is_early": False}, {"shown": "0"}, {"shown": "3"}]
     assert [cell["is_early"] for cell in upgraded_uploads({"cells": cells})["cells"]] == [False, True, False]
 

@@ -36,6 +36,7 @@ def test_a_mark_without_a_hand_in_has_a_row_also_after_a_second_grade(tmp_path, 
     assert graded.fill(tmp_path, "--marks", tmp_path / "oral.csv") == ["6", "7"]
     assert scores(tmp_path) == {graded.ANNA: "6", "ben": "7"} and "Ben Li: these points" in capsys.readouterr().err
     graded.report(tmp_path, {graded.ANNA: 5}, written=False)
+    graded.fill(tmp_path)
     assert scores(tmp_path) == {graded.ANNA: "5", "ben": "7"}
 
 
@@ -58,7 +59,7 @@ def test_a_second_grade_names_what_an_export_without_rules_loses(tmp_path, capsy
     graded.report(tmp_path, {graded.ANNA: 5, graded.BEN: 6}, written=False)
     said, (copy,) = capsys.readouterr().err, (tmp_path / "export").iterdir()
     assert f"{graded.BEN}: the new score differs from the 3 in" in said and graded.ANNA not in said
-    assert "all the original options" in said
+    assert "Write those rules into the semester file" in said
     assert str(copy) in said and copy.read_bytes() == before
 
 

@@ -82,7 +82,7 @@ def test_a_new_column_is_said_and_stands_before_the_end_of_the_line():
     book = "Username,Lab 1 Points Grade <Numeric MaxPoints:5>,End-of-Line Indicator\n#anna,1,#\n"
     text, notes = fill_gradebook(book, [{"name": "anna", "points": 2}], "Lab 2")
     assert text == book.replace(",End", ",Lab 2 Points Grade,End").replace("1,#", "1,2,#")
-    assert notes == ['the gradebook has no column "Lab 2", so a new one was added; the closest existing column is '
+    assert notes == ['the gradebook has no column "Lab 2", so a new one was added. The closest existing column is '
                      '"Lab 1 Points Grade <Numeric MaxPoints:5>".']
 
 

@@ -7,7 +7,6 @@ import pytest
 
 from dslab.marks.gradebook_rows import Rules, settle
 from dslab.marks.holds.value import Final, Held, mark_in
-from dslab.marks.identity.history import History
 from dslab.marks.lateness import Deadline
 from dslab.marks.overrides import Ledger
 from dslab.marks.platforms.lists import Target
@@ -29,7 +28,7 @@ DUE = datetime(2026, 10, 16, 23, 59)
 
 
 def matched(*hand_ins):
-    return match_students(hand_ins, ROSTER, History())
+    return match_students(hand_ins, ROSTER, Rules())
 
 
 def table(text):
@@ -96,7 +95,7 @@ def test_lateness_is_measured_from_each_hand_ins_own_deadline():
 
 def test_the_penalty_follows_the_days_that_it_is_given_and_never_goes_below_zero():
     matching, hand_ins = matched(hand_in("anna", 10, 5), hand_in("red", 1, 0))
-    lateness = Lateness(dict.fromkeys(hand_ins, DUE), {}, days={"anna": 2, "red": 1})
+    lateness = Lateness({}, dict.fromkeys(hand_ins, DUE), {}, days={"anna": 2, "red": 1})
     after = apply_penalties(hand_ins, lateness, 10, matching, Log())
     assert [result["points"] for result in after.values()] == [11, 0]
 

@@ -62,7 +62,7 @@ def sheet(tmp_path, capsys):
     ((*DUE, "--extensions", "extensions/days.csv"), "20 20 _", "zmueller: due 2026-10-19 23:59"),
     ((*DUE, "--extensions", "extensions/reason-first.csv"), "20 20 _", "zmueller: due 2026-10-19 12:00"),
     (DUE, "20 14 _", "zmueller: 20 - 6 = 14 (2 days late)"),
-    (("--due", "2026-10-18 10:15", *DUE[2:], "--grace", "15"), "20 20 _", "--grace 15"),
+    (("--due", "2026-10-18 10:15", *DUE[2:], "--grace", "15"), "20 20 _", "grace = 15"),
     (("--due", "2026-10-18 10:14", *DUE[2:], "--grace", "15"), "20 17 _", "(1 day late)")])
 def test_reported_tables(sheet, more, cells, says):
     assert sheet.fill(*more) == cells and says in sheet.said
@@ -127,7 +127,7 @@ def test_marks_with_other_headings_orders_and_languages(sheet, text, cells):
     ("student,deduction\nanna.ek,10%\n", "not a number"),
     ("login,name,bonus\nzmueller,Anna Ek,1\n", "are different students"),
     ("cnull,-1\n", "no hand-in to deduct points from"),
-    ("student,sheet,bonus\nanna.ek,A,2\nzmueller,B,2\n", "--rows-for NAME"),
+    ("student,sheet,bonus\nanna.ek,A,2\nzmueller,B,2\n", "`rows_for`"),
     ('anna.ek,2,"good\nzmueller,3,"fine"\n', "row 1 has an unclosed quote")])
 def test_marks_that_can_mean_two_things_stop_the_command(sheet, text, says):
     assert sheet.fill("--marks", sheet.table(text)) is None and says in sheet.said
@@ -176,15 +176,16 @@ def test_a_later_export_keeps_the_rules_and_lists_what_changed(sheet):
     students = json.loads((sheet.folder / "moved" / "export.json").read_text("utf-8"))["students"]
     assert [(one["name"], one["points"], one["days_late"]) for one in students] == [
         ("Anna Ek", 23, 0), ("Zoë Müller", 17, 2)]
-    assert sheet.fill("--drop", "typo.csv", reports="moved") is None and "--marks table.csv" in sheet.said
+    assert sheet.fill("--drop", "typo.csv", reports="moved") is None and 'marks = ["table.csv"]' in sheet.said
     assert sheet.fill("--drop", "table.csv", "--drop", "due", book=no_times, reports="moved") == "20 20"
 
 
 def test_damaged_rules_are_not_dropped_in_silence(sheet):
     sheet.fill(*DUE)
     (sheet.folder / "reports" / "export.json").write_text('{"rules": 1}')
-    assert sheet.fill() is None and "--drop all" in sheet.said
-    assert sheet.fill("--drop", "all") == "20 _ _" and "differs from the 14 in the earlier export" in sheet.said
+    assert sheet.fill() is None and "restore your backup" in sheet.said
+    (sheet.folder / "reports" / "export.json").unlink()
+    assert sheet.fill() == "20 _ _" and "differs from the 14 in the earlier export" in sheet.said
 
 
 def test_an_export_of_an_earlier_version_is_noticed(sheet):
@@ -199,15 +200,16 @@ def written_marks(folder):
     return "--marks", folder / "written.csv"
 
 
-def test_a_second_grade_keeps_marks_and_penalties(tmp_path, capsys):
+def test_a_second_grade_holds_the_marks_until_the_next_export(tmp_path, capsys):
     graded.report(tmp_path, {graded.ANNA: 6, graded.BEN: 5})
     (tmp_path / "appeal.csv").write_text("anna,2\n")
     marks = (*written_marks(tmp_path), "--marks", tmp_path / "appeal.csv")
     assert graded.fill(tmp_path, *graded.DUE, *marks) == ["8", "3"]
     assert "Upload the filled worksheet before this zip" in capsys.readouterr().out
     graded.report(tmp_path, {graded.ANNA: 6, graded.BEN: 6})
-    assert [row["score"] for row in graded.rows(tmp_path / "grades.csv")] == ["8", "4"]
-    assert "8 of 10 points" in graded.sent_to(tmp_path, 7) and "ben: 3 before, 4 now" in capsys.readouterr().err
+    assert [row["score"] for row in graded.rows(tmp_path / "grades.csv")] == ["", ""]
+    assert "No mark yet" in graded.sent_to(tmp_path, 7) and graded.fill(tmp_path) == ["8", "4"]
+    assert "8 of 10 points" in graded.sent_to(tmp_path, 7) and "ben: 3 before, 4 now" in capsys.readouterr().out
     assert [one["points"] for one in json.loads((tmp_path / "results.json").read_text())["hand_ins"]] == [6, 6]
 
 

@@ -6,6 +6,7 @@ from pathlib import Path
 
 from dslab.semester.cli import main
 from tests.marks.saved_rules import main as gradebook_main
+from tests.semester.deciding import write_semester
 
 CLASS = ("Name,Login,Email\nAnna Ek,anna,anna@uni.example\nBen Roth,ben,ben@uni.example\n"
          "Li Wei,li1,li1@uni.example\nLi Wei,li2,li2@uni.example\n")
@@ -55,7 +56,7 @@ def export(folder, book, *options, column="Grade"):
 
 
 def status(text):
-    write("semester.toml", 'class = "class.csv"\n' + text)
+    write_semester('class = "class.csv"\n' + text)
     return main(["semester.toml", "--out", "OUT"])
 
 

@@ -1,6 +1,4 @@
-"""A held mark counts once its own reason is confirmed, and nothing unrelated settles it."""
-
-import re
+"""A stored semester's `confirm` line is converted: it settles its own reason, and nothing unrelated."""
 
 import pytest
 
@@ -52,12 +50,6 @@ def test_a_bonus_in_a_table_counts_once_the_broken_file_is_confirmed():
     assert totals(text)[2] is None and totals(text + 'confirm.problem = "li1"')[2] == 15
 
 
-def test_the_offered_lines_settle_every_hold(capsys):
-    totals(A)
-    lines = re.findall(r"(?m)^ *(confirm\..*)", capsys.readouterr().err)
-    assert totals(A + "\n".join(lines)) == [50, 50, 0, 80]
-
-
 def test_a_confirmation_beside_parts_is_for_each_of_them():
     reports("b", hand_in("anna", 0, 0, flags=UNCHECKED))
     text = '[[work]]\nname = "w"\nweight = 1\npart = [{ reports = "a" }, { reports = "b" }]\n'
@@ -67,14 +59,10 @@ def test_a_confirmation_beside_parts_is_for_each_of_them():
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        (A + "confirm.uncheked = true", 'did you mean "unchecked"?'),
-        (A + "confirm.late = true", "is not a reason"),
+        (A + "confirm.uncheked = true", "fill in decisions.csv"),
+        (A + "confirm.unread = true", "fill in decisions.csv"),
+        (A + "confirm = true", "fill in decisions.csv"),
         (A + 'confirm.unchecked = ["ana"]', 'did you mean "anna"?'),
-        (A + "confirm.unread = true", "a written answer has no mark"),
-        (A + "confirm.whose = true", "name its `owners`"),
-        (A + "confirm = true", "needs the reason"),
-        (A + "confirm.unchecked.anna = true", "needs a list of students or true"),
-        (A + 'confirm.unchecked = ["anna"]\nconfirm.unchecked = ["ben"]', "into one list"),
         (A + adjustment("anna", "points = 1") + "confirm.unchecked = true", "belongs below [[work]]"),
         ("[scale]\nF = 0\nconfirm.unchecked = true\n" + A, "is not a grade"),
     ],

@@ -57,7 +57,8 @@ def test_accept_all_names_another_mark_from_before_the_first_upload(capsys):
 
 def test_accept_all_leaves_a_mark_above_the_maximum():
     export_after_each([*UPLOADED, ("19", "91")], ALL)
-    assert percents(ALL) == [76, OPEN] and percents(f"{ALL}\naccept.ben = 91") == [76, 364]
+    assert percents(ALL) == [76, OPEN] and percents(f"{ALL}\naccept.ben = 91") == [76, OPEN]
+    assert percents(f"{ALL}\naccept.ben = 91\nextra_points = 66") == [76, 364]
 
 
 @pytest.mark.parametrize("lines", ["", ALL])

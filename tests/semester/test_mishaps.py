@@ -9,6 +9,7 @@ import pytest
 
 from dslab.week.gradebook import main as gradebook
 from tests.semester import test_week
+from tests.semester.deciding import write_semester
 from tests.semester.made_up import ON_TIME, hand_in, moodle, status, work, worksheet, write
 from tests.semester.shown_marks import HELD, feedback, final_marks, scores, uploaded, write_graded
 from tests.semester.test_week import RIGHT, add_to_zip, mark_sheet, notebook, points
@@ -28,7 +29,7 @@ def marks(hand_ins, lines=""):
     """Return the uploaded points by login, having checked that exactly the other students' totals are held."""
     write("class.csv", CLASS)
     write_graded("hw", hand_ins)
-    write("semester.toml", 'class = "class.csv"\n' + work("hw", 1, lines))
+    write_semester('class = "class.csv"\n' + work("hw", 1, lines))
     assert gradebook(["hw", "class.csv", "--column", "hw", "--out", "upload.csv"]) == 0
     assert status(work("hw", 1, lines)) == 0
     cells = uploaded("upload.csv", "Login", "hw")
@@ -44,7 +45,8 @@ def marks(hand_ins, lines=""):
         ('marks = ["appeals.csv"]', "student,new total\nben,85\n", None),
         ('marks = ["appeals.csv"]', "student,bonus\nben,25\n", None),
         ('confirm.too-high = ["ben"]\n' + ADJUSTMENT.format("new_total = 22"), "", 22),
-        (ADJUSTMENT.format("new_total = 20") + ADJUSTMENT.format("points = 3"), "", 23),
+        ("extra_points = 2\n" + ADJUSTMENT.format("new_total = 22"), "", 22),
+        ("extra_points = 2\n" + ADJUSTMENT.format("new_total = 20") + ADJUSTMENT.format("points = 3"), "", None),
         (ADJUSTMENT.format("points = -100"), "", 0),
     ],
 )
@@ -56,7 +58,7 @@ def test_a_number_above_the_whole_work_is_held(lines, table, right):
 def test_so_are_such_points_for_work_that_was_marked_elsewhere():
     write("class.csv", CLASS)
     write("oral.csv", "student,points,bonus\nanna,20,1\nben,155,\n")
-    assert status('[[work]]\nname = "oral"\nweight = 1\ntable = "oral.csv"\nmax_points = 20\n') == 0
+    assert status('[[work]]\nname = "oral"\nweight = 1\ntable = "oral.csv"\nmax_points = 20\nextra_points = 1') == 0
     assert final_marks() == {"anna": 105, "ben": HELD}
 
 
@@ -89,7 +91,7 @@ def test_a_notebook_by_mail_replaces_an_upload_that_is_set_aside(capsys):
     upload, sheet = moodle("Ben Roth", 2), 'worksheet = "sheet.csv"\n'
     hand_ins = [hand_in(moodle("Anna Ek", 1), 10, 10), hand_in(upload, 10, 0), hand_in("ben", 10, 10)]
     assert marks(hand_ins, sheet) == {"anna": 20}
-    assert 'owners."NAME" = ""' in "".join(capsys.readouterr())
+    assert "until you decide which one" in "".join(capsys.readouterr())
     assert marks(hand_ins, sheet + f'owners."{upload}" = ""') == {"anna": 20, "ben": 20}
     said = "".join(capsys.readouterr()) + Path("hw/index.html").read_text(encoding="utf-8")
     assert "no gradebook row matches" not in said and "no unique matching" not in said
@@ -108,7 +110,7 @@ def test_a_replaced_hand_in_leaves_no_page_behind():
 
 def grade_and_mark(week, hand_ins):
     """Grade without a deadline, and give each written answer 4 points on top of the checks' 6."""
-    write("semester.toml", test_week.SEMESTER.replace('due = "2026-10-30 23:59"\n', ""))
+    write_semester(test_week.SEMESTER.replace('due = "2026-10-30 23:59"\n', ""))
     week(f"sums {hand_ins}")
     mark_sheet("graded/sums/by-hand.csv", 4)
     week(f"sums {hand_ins}")

@@ -10,6 +10,8 @@ from dslab.marks import cli
 from dslab.marks.report_pages import student_page
 from dslab.marks.results import result_for
 from dslab.semester.weekly import semester_of
+from tests.marks import saved_rules
+from tests.semester.deciding import decide, write_semester
 from tests.semester.made_up import CLASS, export, hand_in, page, reports, run, status, table, totals, work, write
 from tests.semester.test_sources import LATE, adjustment, from_moodle
 
@@ -17,11 +19,16 @@ pytestmark = pytest.mark.usefixtures("_with_a_class")
 STUDENTS = ("anna", "ben", "li1", "li2")
 
 
-def fill(text, *flags, folder="a", book="class.csv", is_weekly=False):
-    write("semester.toml", 'class = "class.csv"\n' + text)
-    options = cli.read_options([folder, book, "--column=Grade", f"--out={folder}-filled.csv", *flags])
-    options.semester, options.is_weekly = semester_of(Path(folder)), is_weekly
-    return cli.run(options)
+def fill(text, *flags, folder="a", book="class.csv"):
+    """The flags are rules that the reports remember from an earlier edition."""
+
+    def run(arguments):
+        options = cli._parser().parse_args(arguments)
+        options.semester = semester_of(Path(folder))
+        return cli.run(options)
+
+    write_semester('class = "class.csv"\n' + text)
+    return saved_rules.main([folder, book, "--column=Grade", f"--out={folder}-filled.csv", *flags], run)
 
 
 def cells(folder="a"):
@@ -88,14 +95,15 @@ def test_a_deleted_rule_is_gone_and_one_by_flag_stays(was_stored):
     from_moodle()
     write("file.csv", "student,bonus\nanna,1\n")
     write("flag.csv", "student,bonus\nben,1\n")
-    stays = work("a", 1, "confirm.regraded = true")  # Ben's bonus is older than the end of the strike
+    stays = work("a", 1)
     if was_stored:
         export("a", "a.csv", "--strike=e2", "--marks=file.csv", "--due=2026-10-16", "--late-penalty=10")
     fill(work("a", 1, LATE + 'strike = "e2"\nmarks = "file.csv"'), "--marks=flag.csv", book="a.csv")
     assert cells() == ["15", "13", "18", "20"]
+    assert totals(stays)[1] is None and decide("a", "regraded") == 1  # Ben's bonus is older than the end of the strike
     assert totals(stays) == [50, 65, 70, 80]
     fill(stays, book="a.csv")
-    assert cells() == ["10", "13", "14", "16"] and "--marks flag.csv" in Path("a/index.html").read_text("utf-8")
+    assert cells() == ["10", "13", "14", "16"] and "flag.csv" in Path("a/index.html").read_text("utf-8")
     for _ in range(2):
         fill(text := work("a", 1, 'drop = "flag.csv"'), book="a.csv")
         assert cells()[1] == "12" and totals(text)[1] == 60
@@ -108,29 +116,28 @@ def test_a_rule_that_an_earlier_week_may_have_had_from_the_file_is_named():
     del record["weekly"]
     write("a/export.json", json.dumps(record))
     for rule, total, is_named in (("", 75, True), ('strike = "e2"', 75, False), ('drop = "e2"', 50, False)):
-        assert (
-            totals(work("a", 1, rule))[0] == total and ("rules that are not in the file" in page("summary")) == is_named
-        )
+        assert totals(work("a", 1, rule))[0] == total and ("these rules still apply" in page("summary")) == is_named
 
 
 def test_a_table_by_flag_may_grow_but_is_not_followed_into_another_use():
     reports("a", hand_in("anna", 5), hand_in("ben", 5))
     write("appeals.csv", "student,bonus\nanna,1\n")
-    fill(text := work("a", 1), "--marks=appeals.csv", is_weekly=True)
+    fill(text := work("a", 1), "--marks=appeals.csv")
     write("appeals.csv", "student,bonus\nanna,1\nben,2\n")
     fill(text)
     assert totals(text)[:2] == [60, 70] and cells()[:2] == ["6", "7"]
     write("appeals.csv", "student,bonus\nben,4\n")
     fill(text)
     assert totals(text)[:2] == [None, None] and cells()[:2] == ["", ""]
-    fill(text := text + "confirm.edited = true")
+    decide("a", "edited")
+    fill(text)
     assert totals(text)[:2] == [60, 70] and cells()[:2] == ["6", "7"]
 
 
 @pytest.mark.parametrize("decision", ["new_total = 3", "points = 2"])
 def test_a_decision_that_is_older_than_the_result_is_named_until_it_is_confirmed(decision):
     reports("a", hand_in("anna", 1))
-    text, words = work("a", 1) + adjustment("anna", decision), "awarded 1, but they now award 7"
+    text, words = work("a", 1) + adjustment("anna", decision), "the score was 1, is 7"
     assert "was decided" not in str(fill(text).settled.notes)
     reports("a", hand_in("anna", 7))
     for _ in range(2):

@@ -6,6 +6,7 @@ import pytest
 
 from dslab.semester.cli import main as semester
 from dslab.week.gradebook import main as gradebook
+from tests.semester.deciding import as_stored
 from tests.semester.made_up import table
 from tests.semester.random_classes import COLUMNS, MOST, draw_class, expected_mark, hand_ins_of, key_of, write_class
 from tests.semester.shown_marks import EXCUSED, HELD, scores, uploaded
@@ -49,5 +50,6 @@ def test_each_mark_is_right_or_held(platform, seed, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     students = draw_class(Random(f"{platform} {seed}"), platform)
     write_class(students, platform)
+    as_stored()  # its file has `confirm` lines, and bonuses above the maximum
     export_and_finish(platform)
     assert_right_marks(students, platform)

@@ -5,6 +5,7 @@ from typing import NamedTuple
 import pytest
 
 from dslab.week.gradebook import main as gradebook
+from tests.semester.deciding import write_semester
 from tests.semester.made_up import hand_in, status, work, write
 from tests.semester.shown_marks import (
     HELD,
@@ -82,7 +83,7 @@ def export_and_finish(route):
         write("marks.csv", route.marked)
         lines = 'marks = ["marks.csv"]\n' + lines
     text = 'time_zone = "UTC"\n' + work("hw", 1, lines)
-    write("semester.toml", 'class = "class.csv"\n' + text)
+    write_semester('class = "class.csv"\n' + text)
     assert gradebook(["hw", "book.csv", "--column", "hw", "--out", "upload.csv"]) == 0
     assert status(text) == 0
 

@@ -195,12 +195,7 @@ def test_the_instructors_notebook_comes_from_the_sources_and_is_not_left_behind(
         ("02-consensus in --assignment own/sums.ipynb", "is not the notebook"),
         ("sums in/u1.ipynb", "all the hand-ins"),
         ("sums in --gradebook lost.csv", "lost.csv"),
-        ("sums in --marks lost.json", "lost.json"),
-        ("sums in --extensions lost.csv", "lost.csv"),
-        ("sums in --due Friday", "week: argument --due"),
-        ("sums in --late-penalty 200", "from 0 to 100"),
-        ("02-consensus in --late-penalty 10", "require a deadline: pass --due"),
-        ("sums in --drop nothing", "no such rule"),
+        ("sums in --due 2026-10-30", "unrecognized arguments"),
         ("sums in --out class.csv", "is a file"),
         ("sums broken.zip", "download it again"),
         ("sums in --out . --gradebook gradebook.csv", "under a different name"),
@@ -210,7 +205,7 @@ def test_the_instructors_notebook_comes_from_the_sources_and_is_not_left_behind(
         ("sums in own", "own/sums.ipynb is among the hand-ins"),
         *(
             (f"sums in --{flag} in/sums.ipynb", "among the hand-ins")
-            for flag in ("semester", "assignment", "out", "gradebook", "marks", "extensions")
+            for flag in ("semester", "assignment", "out", "gradebook")
         ),
     ],
 )

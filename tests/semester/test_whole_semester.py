@@ -9,7 +9,7 @@ import zipfile
 
 import pytest
 
-from dslab.commands.main import main
+from tests.marks import saved_rules
 from tests.places import ROOT
 from tests.semester.whole import oracle, story
 from tests.semester.whole.joining import STORED, WAYS, check, join
@@ -18,7 +18,7 @@ from tests.semester.whole.teaching import Teaching
 
 
 def dslab(*arguments):
-    assert main([str(one) for one in arguments]) == 0, arguments
+    assert saved_rules.dslab(arguments) == 0, arguments
 
 
 @pytest.fixture

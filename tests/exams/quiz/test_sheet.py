@@ -10,12 +10,12 @@ import nbformat
 import pytest
 from markdown_it import MarkdownIt
 
-from dslab.commands.main import main
 from dslab.exams import pages
 from dslab.exams.folder import ExamError, Folder
 from dslab.exams.notebook import notebook_of
 from dslab.exams.quiz.sheet import comparison, quiz_for
 from tests.exams.quiz.sheets import HOSTILE, KEYS, QUORUM, RAFT, drawn, student, usual_class, write
+from tests.marks.saved_rules import dslab as main
 from tests.semester.made_up import page, table, totals, work
 
 QUIZ = work("quiz", 1, folder="R")
