@@ -37,7 +37,7 @@ def test_it_follows_marking_lateness_and_grading_again(folder):
     report(folder, {ANNA: 4, BEN: 5})
     assert front(folder).concerns == ["outdated", "replayed"] and "./filled.csv" not in front(folder).links
     fill(folder)
-    assert front(folder).concerns == ["late"]
+    assert front(folder).concerns == ["notes"]
     (folder / "export.json").write_text("damaged", "utf-8")
     report(folder, {ANNA: 4, BEN: 5})
     assert front(folder).concerns == ["outdated", "replayed"]

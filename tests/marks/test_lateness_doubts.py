@@ -69,4 +69,4 @@ def test_a_later_time_for_the_same_file_holds_at_every_export():
     for _ in range(2):
         settled = settle(results, ROSTER, Rules(deadline=Deadline(DUE, 10), times=times, history=history))
         assert settled.doubts.holding(1) == ("lateness",)
-        history, times = History({"history": history.to_store(settled.hand_ins, settled.times)}), settled.times
+        history, times = History({"history": history.to_store(settled.hand_ins, settled.times, {})}), settled.times

@@ -10,7 +10,7 @@ import pytest
 from dslab import check_history, new_project, watch_project
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.check.consistency.history import Operation
-from dslab.commands.main import main
+from tests.marks.saved_rules import dslab as main
 from dslab.project.briefs import BRIEFS
 from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED, hidden

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from dslab import new_project
-from dslab.commands.main import main
+from tests.marks.saved_rules import dslab as main
 from dslab.marks.results import unmarked
 from dslab.marks.text import points_text
 from dslab.project import bounds, cli, service_file

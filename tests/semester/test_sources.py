@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.semester.deciding import decide
 from tests.semester.made_up import (
     DUE,
     ON_TIME,
@@ -56,7 +57,8 @@ def test_stored_rules_count_once_and_the_folder_stays_as_it_is():
     assert "<code>late_penalty</code> is 5 in the file, but was 10" in page("summary")
     assert totals("late_penalty = 50\n" + work("a", 1)) == expected
     dropped = work("a", 1, 'drop = ["e2", "due"]')  # Anna's appeal was granted while e2 was struck out
-    assert totals(dropped) == [None, 60, 70, 80] and totals(dropped + 'confirm.regraded = "anna"') == [60, 60, 70, 80]
+    assert totals(dropped) == [None, 60, 70, 80] and decide("a", "regraded")
+    assert totals(dropped) == [60, 60, 70, 80]
     assert totals(work("a", 1) + '[[extension]]\nstudent = "Ben Roth"\nwork = "a"\ndays = 1\n') == [80, 70, 90, 100]
     assert files("a") == before
 

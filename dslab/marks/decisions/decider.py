@@ -90,6 +90,8 @@ class Decider:
         if broken := self._broken_for_good(settled):  # such a file counts as 0 points, to which a bonus then adds
             results = [hand_in | {"added": []} if hand_in["name"] in broken else hand_in for hand_in in results]
             settled = settle(results, self.roster, settled.rules, excused)
+            rows = {row for name in broken for row in settled.matches[name].rows}
+            settled.doubts.spared.append(Doubt("problem", tuple(sorted(rows))))
         return settled
 
     def _decided(self) -> Decided:
