@@ -31,7 +31,8 @@ def decide(folder, reason, decision="right", student="", **cells):
     chosen = [row for row in chosen if not student or row["student"].endswith(f"({student})")]
     for row in chosen:
         row.update(decision=decision, **cells)
-    save(folder, table)
+    if chosen:
+        save(folder, table)
     return len(chosen)
 
 

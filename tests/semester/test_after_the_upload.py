@@ -191,18 +191,16 @@ def test_rule_taken_back(lecturer, hw1):
     assert final(lecturer) == [100, 40, 90, 0, MISSING] and week(lecturer) == [10, 4, 9, 0, None]
 
 
-@pytest.mark.parametrize("flags", [(), ("--marks", "hw1 bonus.csv")])
-def test_second_appeal(lecturer, hw1, flags):
-    lecturer.tables_by_flag, hw1.bonus[2] = bool(flags), 3
-    week(lecturer, *flags)
+def test_second_appeal(lecturer, hw1):
+    hw1.bonus[2] = 3
+    week(lecturer)
     hw1.bonus[4] = 2
     assert week(lecturer) == [10, 7, 9, 2, None] and final(lecturer) == [100, 70, 90, 20, MISSING]
-    assert not flags or "hw1 bonus.csv" in Path("reports/hw1/index.html").read_text("utf-8")
 
 
 def test_appeal_then_repair(lecturer, hw1):
-    lecturer.tables_by_flag, hw1.bonus[2] = True, 6
-    week(lecturer, "--marks", "hw1 bonus.csv")
+    hw1.bonus[2] = 6
+    week(lecturer)
     hw1.is_repaired = True
     lecturer.policies.remove("regraded")
     lecturer.run("week", "hw1", "hw1.zip", "--again", "majority")
@@ -210,12 +208,12 @@ def test_appeal_then_repair(lecturer, hw1):
     lecturer.run("semester", "--out", "marks")
     assert lecturer.final_rows()[2]["status"] == OPEN and lines_on(lecturer, 2, 4, 10)
     hw1.bonus.clear()
-    assert week(lecturer, "--drop", "hw1 bonus.csv")[1] == 10 and final(lecturer)[1] == 100
+    assert week(lecturer)[1] == 10 and final(lecturer)[1] == 100
 
 
 def test_total_then_new_file(lecturer, hw1):
-    lecturer.tables_by_flag, hw1.new_total[4] = True, 3
-    week(lecturer, "--marks", "hw1 new total.csv")
+    hw1.new_total[4] = 3
+    week(lecturer)
     lecturer.hand_in(hw1, 4, RIGHT)
     lecturer.download(hw1)
     lecturer.policies.remove("regraded")
@@ -233,7 +231,7 @@ def test_old_worksheet(lecturer, hw1):
     lecturer.hand_in(hw1, 2, RIGHT, 7)
     lecturer.download_hand_ins(hw1)
     for _ in ("at once", "when the command is repeated"):
-        lecturer.run("week", "hw1", "hw1.zip")
+        lecturer.run("week", "hw1", "hw1.zip", may_refuse=True)
         assert "Student B" in attention(lecturer) and "worksheet" in attention(lecturer)
     lecturer.download(hw1)
     assert week(lecturer)[1] == 3 and final_after_download(lecturer)[1] == 30
@@ -250,8 +248,8 @@ def test_new_worksheet_by_flag(lecturer, hw1):
 
 @in_both
 def test_student_drops(lecturer, hw1):
-    lecturer.tables_by_flag, hw1.bonus = True, {2: 3, 4: 1}
-    week(lecturer, "--marks", "hw1 bonus.csv")
+    hw1.bonus = {2: 3, 4: 1}
+    week(lecturer)
     del lecturer.platform.names[2]
     lecturer.download_class()
     assert final(lecturer) == [100, 90, 10, MISSING]

@@ -9,6 +9,7 @@ from itertools import count
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
+from tests.semester.deciding import decide
 from tests.semester.played import commands, oracle
 from tests.semester.played.downloads import LastDownloads
 from tests.semester.played.ledger import HandIn
@@ -18,14 +19,13 @@ from tests.semester.played.platforms import DUE, TOTAL, notebook, read_table, wr
 
 SEMESTER = ("semester", "semester.toml", "--out", "marks")
 # She lets marks with these doubts count as they stand, and so does the ledger.
-POLICIES = ("canvas-late", "regraded", "twice", "missing", "joined-late", "no-team", "deadline")
+POLICIES = ("attempt", "regraded", "twice", "missing", "joined-late", "no-team", "deadline")
 
 
 class Lecturer:
     def __init__(self, platform):
         self.platform, self.is_moodle = platform, isinstance(platform, Moodle)
         self.works = []  # those in the semester file
-        self.tables_by_flag = False
         self.pasted = defaultdict(dict)  # by work and student, the lines that settle differences
         self.policies = list(POLICIES)
         self.top_lines = []  # of the semester file
@@ -100,7 +100,7 @@ class Lecturer:
         self.download_table(work)
 
     def write_files(self):
-        lines = ['class = "class.csv"', *(f"confirm.{kind} = true" for kind in self.policies), *self.top_lines]
+        lines = ['class = "class.csv"', *self.top_lines]
         if self.is_zone_set:
             lines.insert(0, f'time_zone = "{self.zone}"')
         for work in self.works:
@@ -111,6 +111,9 @@ class Lecturer:
     def _work_entry(self, work):
         name, mails = work.name, self.platform.mails
         yield f'[[work]]\nname = "{name}"\nweight = 1\nreports = "reports/{name}"'
+        yield "extra_points = 10"
+        if not self.is_moodle:
+            yield "canvas_late_is_one_day = true"
         yield from self.pasted[name].values()
         if name in self.columns:
             yield f'column = "{self.columns[name]}"'
@@ -134,7 +137,7 @@ class Lecturer:
             if rows := [[mails[student], amount] for student, amount in points.items()]:
                 tables.append(f"{name} {heading}.csv")
                 write_table(tables[-1], [["student", heading], *rows])
-        if tables and not self.tables_by_flag:
+        if tables:
             yield f"marks = {json.dumps(tables)}"
 
     def _decisions(self, work):
@@ -147,10 +150,18 @@ class Lecturer:
     def run(self, *words, may_refuse=False):
         self.write_files()
         self.last = commands.run(*words)
+        if not may_refuse and self._follow_policies():
+            self.log.append(f"$ {' '.join(words)} -> asked\n{self.last.said}")
+            return self.run(*words)
         self.log.append(f"$ {' '.join(words)} -> {self.last.status}\n{self.last.said}")
         self.counts["commands"] += 1
         require(may_refuse or self.last.status == 0, "the class is stopped", self.last.warnings)
         return self.last
+
+    def _follow_policies(self):
+        """Answer the open rows that her policies cover, and return how many there were."""
+        folders = [sheet.parent for sheet in Path().rglob("decisions.csv")]
+        return sum(decide(folder, reason) for folder in folders for reason in self.policies)
 
     def kill(self, writes, *words):
         self.write_files()
@@ -160,7 +171,7 @@ class Lecturer:
 
     def week(self, work, *flags):
         self.run("week", work.name, f"{work.name}.zip", *flags)
-        work.graded |= self.in_zip[work.name]
+        work.take_in(self.in_zip[work.name])
         oracle.check_locked_rows(self, work)
         self._note_export(work)
 

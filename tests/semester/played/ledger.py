@@ -30,6 +30,7 @@ class Work:
     days_moved: int | None = 0  # the deadline in the semester file; None if it has none
     handed_in: dict = field(default_factory=dict)
     graded: dict = field(default_factory=dict)  # the last hand-in that `week` was given
+    least_late: dict = field(default_factory=dict)  # days by student, answer and text
     marked: dict = field(default_factory=dict)  # points by text
 
     extension: dict = field(default_factory=dict)
@@ -55,6 +56,13 @@ class Work:
     @property
     def most(self):
         return 20 if self.has_text else 10
+
+    def take_in(self, hand_ins):
+        """The last answers count, with the lateness of their first upload."""
+        for student, hand_in in hand_ins.items():
+            answers = student, hand_in.answer, hand_in.text
+            days_late = self.least_late.setdefault(answers, hand_in.days_late)
+            self.graded[student] = hand_in._replace(days_late=days_late)
 
     def mark(self, student):
         """Return the mark that counts."""
