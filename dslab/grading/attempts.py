@@ -6,6 +6,7 @@ Moodle's and Canvas's downloads have only each student's last upload, which may 
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -20,6 +21,9 @@ from dslab.marks.platforms.origins import Origin, origins
 from dslab.marks.results import Submission
 from dslab.services.confined import MachineError
 
+# A student can put anybody's number into the name of a file, but only after their own.
+_OTHERS_NUMBERS = re.compile(r"_\d+_(?:assignsubmission|\d{3,})_")
+
 
 def note_contents(found: Sequence[Found], about: Mapping[str, Submission], reader: Reader) -> None:
     """Add each hand-in's fingerprint to `about`."""
@@ -31,6 +35,16 @@ def note_contents(found: Sequence[Found], about: Mapping[str, Submission], reade
 def found_in(reports: Path, attempt: Attempt) -> Found:
     """Return a kept attempt in the form that the graders take."""
     return Found(attempt.name, reports / FOLDER / f"{attempt.file}.ipynb", attempt.problem, is_kept=True)
+
+
+def _split_at_number(name: str, origin: Origin) -> tuple[str, str]:
+    """Split a name from Moodle or Canvas where this student's number begins. Without it, the second part is empty."""
+    if not origin.number or origin.number not in name:
+        return name, ""
+    number = re.search(rf"_(?:LATE_)?{re.escape(origin.number)}_(?:assignsubmission|\d+)_", name)
+    if not number or _OTHERS_NUMBERS.search(name, 0, number.start() + 1):
+        return name, ""
+    return name[: number.start()], name[number.start() :]
 
 
 class Keeper:
@@ -63,8 +77,9 @@ class Keeper:
 
     def _attempt(self, name: str, origin: Origin, about: Submission) -> Attempt:
         """Return the attempt with these answers, which is new unless the student has uploaded them before."""
-        # Gradescope's groups can change, and Moodle may write a student's name anew.
-        upload = name if origin.platform in ("gradescope", "canvas") else origin.student
+        # Gradescope's groups can change, and the others may write a student's name anew.
+        uploads = {"gradescope": name, "canvas": _split_at_number(name, origin)[1] or name}
+        upload = uploads.get(origin.platform, origin.student)
         file = hashlib.sha256(ascii((upload, str(origin.time), about["content"])).encode()).hexdigest()[:16]
         if file not in self._by_file:
             old = self._results.get(name)
@@ -83,18 +98,20 @@ class Keeper:
                 self._out.write(name, data)
 
     def _follow_renaming(self, name: str, origin: Origin) -> None:
-        """Give all of a student's attempts the name that Moodle has now, so that its worksheet still matches them."""
-        if origin.platform != "moodle" or not origin.number:
+        """Give all of a student's attempts the name that the platform has now, so that its tables still match them."""
+        student, own_rest = _split_at_number(name, origin)
+        if not own_rest:
             return
-        number = f"_{origin.number}_assignsubmission_"
         for other in self._kept.attempts:
-            _, has_number, rest = other.name.partition(number)
-            renamed = name.partition(number)[0] + number + rest
-            if has_number and renamed != other.name and self._by_name.get(renamed, other) is not other:
+            former, rest = _split_at_number(other.name, origin)
+            if not rest or former == student:
+                continue
+            renamed = student + rest
+            if renamed in self._by_name:
                 renamed = later_name(platforms_name(renamed), code_for(other.file))
-            if has_number and renamed != other.name:
-                del self._by_name[other.name]
-                other.name, self._by_name[renamed] = renamed, other
+            del self._by_name[other.name]
+            other.name = renamed
+            self._by_name[renamed] = other
 
     def _note_download(self, found: Sequence[Found], attempts: Sequence[Attempt]) -> None:
         paths = {(hand_in.upload or hand_in).path for hand_in in found}

@@ -52,7 +52,7 @@ CASES = {
     "exam": ([], EXAM),
     "exam practice": ([], "exam practice retries --seed 1 --out practice.html"),
     "grade exams": ([EXAM], GRADE),
-    "gradebook": ([EXAM, GRADE], "gradebook R class.csv --column Midterm --out filled.csv --marks marks.csv"),
+    "gradebook": ([EXAM, GRADE], "gradebook R class.csv --column Midterm --out filled.csv"),
     "grade": ([BUILD, "cp I/00-start-here.ipynb H/ada.ipynb", "cp I/00-start-here.ipynb H/bo.ipynb"],
               "grade H --assignment I/00-start-here.ipynb --out R --workers 1"),
     "project --new": ([], "project mine --new tickets"),
@@ -87,7 +87,6 @@ def end(process):
 def prepare(home, before):
     home.mkdir()
     (home / "class.csv").write_text("login,Midterm\nada,\nbo,\n")
-    (home / "marks.csv").write_text("student,bonus\nada,2\n")
     (home / "history.edn").write_text(HISTORY)
     for command in before:
         verb, *places = command.split()

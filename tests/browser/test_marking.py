@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 from pathlib import Path
 
 import nbformat
@@ -52,8 +53,9 @@ def mark_next(marker: Marker, keys: dict[str, str], count: int) -> None:
 
 
 def final_marks(home: Path, *files: Path) -> dict[str, tuple[str, str]]:
-    marks = [part for file in files for part in ("--marks", file)]
-    assert run("gradebook", home / "out", home / "class.csv", "--column", "Mid", "--out", home / "mid.csv", *marks) == 0
+    for file in files:
+        shutil.copy(file, home / "out")
+    assert run("gradebook", home / "out", home / "class.csv", "--column", "Mid", "--out", home / "mid.csv") == 0
     (home / "semester.toml").write_text('class = "class.csv"\n[[work]]\nname = "Mid"\nweight = 1\nreports = "out"\n')
     assert run("semester", home / "semester.toml", "--out", home / "final") == 0
     return {row["student"]: (row["total"], row["status"]) for row in sheet(home, "final/marks.csv")}

@@ -10,6 +10,7 @@ from tests.exams.many_exams import sat
 from tests.exams.test_class import SEED, run
 from tests.exams.test_written import MINE, sheet
 from tests.marks.test_marking import data_in, saved
+from tests.semester.deciding import decide_everywhere
 
 pytestmark = pytest.mark.slow
 PLAN = 'class = "class.csv"\n[[work]]\nname = "midterm"\nweight = 1\nreports = "R"\nassignment = "exams"\n'
@@ -84,16 +85,16 @@ def test_an_unreadable_answer_holds_the_mark():
     notebooks, _ = write_exams()
     Path("in/a.ipynb").write_text(notebooks["a"].replace('answer_1a = \\"', 'answer_1a = \\"perhaps ?? '))
     assert marks()["a"] == ("", "provisional")
-    Path("semester.toml").write_text(f'{PLAN}confirm.unreadable = ["a"]\n')
+    assert decide_everywhere(["unreadable"])
     points, status = marks()["a"]
     assert float(points) < 6 and status == "final"
 
 
-def test_an_older_file_from_canvas_holds_the_mark_until_the_newer_one_is_back():
+def test_an_older_file_from_canvas_does_not_replace_the_newer_one():
     notebooks, _ = write_exams()
     Path("old").mkdir()
     Path("old/aada_11_100_exam.ipynb").write_text(Path("exams/notebooks/a.ipynb").read_text("utf-8"))
     Path("in/aada_11_200_exam.ipynb").write_text(notebooks["a"])
     assert marks()["a"] == ("6", "final")
-    assert marks("old")["a"][1] == marks("old")["a"][1] == "provisional"
+    assert marks("old")["a"] == ("6", "final")
     assert marks()["a"] == ("6", "final")

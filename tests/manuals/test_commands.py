@@ -297,11 +297,13 @@ def test_the_route_through_moodle():
     command = "grade SUBMISSIONS.zip --assignment INSTRUCTOR/02-consensus.ipynb --out REPORTS"
     assert exit_status(command.split()) == 0
     most = json.loads(Path("REPORTS/results.json").read_text("utf-8"))["hand_ins"][0]["max_points"]
-    command = "gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv --late-penalty 10"
-    assert exit_status([*command.split(), "--due", "2026-12-15 23:59"]) == 0
+    work = 'name = "02-consensus"\nweight = 1\nreports = "REPORTS"\ndue = "2026-12-15 23:59"\nlate_penalty = 10\n'
+    write("semester.toml", f'class = "WORKSHEET.csv"\n[[work]]\n{work}')
+    command = "gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv"
+    assert exit_status(command.split()) == 0
     assert filled("Grade") == [most]
     write("APPEAL.csv", "student,deduction\ns5@example.org,1\n")
-    command = "gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv --marks APPEAL.csv"
+    write("semester.toml", f'class = "WORKSHEET.csv"\n[[work]]\n{work}marks = ["APPEAL.csv"]\n')
     assert exit_status(command.split()) == 0
     assert filled("Grade") == [most - 1] and Path("REPORTS/moodle-feedback.zip").is_file()
 

@@ -169,12 +169,11 @@ def test_the_printed_rules_work_when_they_are_pasted(capsys):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("rules", ["", "--attempt best"])
-def test_the_file_that_week_offers_without_any_class_list_works_too(week, rules):
+def test_a_decision_needs_neither_a_semester_file_nor_a_class_list(week):
     Path("semester.toml").unlink()
     write("in/u2.ipynb", "not a notebook")
-    command = f"sums in --assignment own/sums.ipynb {rules}"
-    write("semester.toml", pasted(week(command).partition("`confirm` lines you mean:")[2]))
+    command = "sums in --assignment own/sums.ipynb"
+    assert "decisions.csv" in week(command) and decide("reports/sums", "problem", "0")
     for _ in range(2):
         assert "sums: 1 final, 1 held" in week(command)  # the other one has a written answer to mark
         assert [row["score"] for row in table("reports/sums/grades.csv")] == ["", "0"]
@@ -280,7 +279,7 @@ def test_similar_code_is_information_in_week_and_semester(capsys):
 
 # The only functions that write to standard error: they print a refusal or the list, or what became of an export.
 # `write_report` says why the page of first answers is missing, which no mark depends on.
-MAY_WARN = {"main", "_run", "_grade_exams", "as_exported", "_replayed", "semester_of", "write_report"}
+MAY_WARN = {"main", "_run", "_grade_exams", "until_exported", "semester_of", "write_report"}
 
 
 def bypasses(source):

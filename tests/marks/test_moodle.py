@@ -33,7 +33,7 @@ from dslab.semester import cli as semester
 from tests.cases import slow_case
 from tests.marks import saved_rules as gradebook
 from tests.marks.test_marks_and_lateness import ASSIGNMENT
-from tests.semester.deciding import as_stored
+from tests.semester.deciding import decide
 
 INPUTS = Path(__file__).parents[1] / "inputs" / "moodle"
 SOURCES = Path(__file__).parents[2] / "notebooks" / "source"
@@ -279,8 +279,9 @@ def test_another_time_zone_and_a_spreadsheets_changes_are_named(download, fill):
 
 def test_a_bonus_does_not_cost_the_grade(download, fill):
     download("solo-slim")
-    as_stored()  # so the bonus is final without `extra_points`
-    assert "Jürgen Müßig: Moodle skips a grade above" in fill(sheet("solo-worksheet"), "--marks", INPUTS / "bonus.csv")
+    fill(sheet("solo-worksheet"), "--marks", INPUTS / "bonus.csv")
+    assert decide("R", "too-high")
+    assert "Jürgen Müßig: Moodle skips a grade above" in fill(sheet("solo-worksheet"))
     assert imported()[42] == 34
 
 

@@ -36,6 +36,12 @@ def decide(folder, reason, decision="right", student="", **cells):
     return len(chosen)
 
 
+def decide_everywhere(reasons):
+    """Answer "right" to these reasons in every sheet below the current folder. Return how many rows there were."""
+    folders = [sheet.parent for sheet in Path().rglob("decisions.csv")]
+    return sum(decide(folder, reason) for folder in folders for reason in reasons)
+
+
 def add_row(folder, student, question, decision, **cells):
     table = rows(folder) if Path(folder, "decisions.csv").exists() else []
     save(folder, [*table, {"student": student, "question": question, "decision": decision, **cells}])

@@ -206,7 +206,7 @@ def write_semester(random, sittings, best):
     for sitting in sittings:
         source = (write_points if sitting.kind == "table" else write_reports)(random, sitting)
         teams = {f"teams.{team}": members for team, members in sitting.teams.items()}
-        sections.append(("work", {"name": sitting.name} | sitting.keys | source | teams))
+        sections.append(("work", {"name": sitting.name, "extra_points": MOST} | sitting.keys | source | teams))
         for student, decided in sitting.decisions.items():
             for kind, amount in decided.items():
                 forms = {"excused": ("excused", {}), "days": ("extension", {"days": amount}),
@@ -216,7 +216,6 @@ def write_semester(random, sittings, best):
                     heading, keys = forms[kind]
                     sections.append((heading, keys | {"student": student, "work": sitting.name, "reason": "Why."}))
     lines = ['class = "class.csv"', f"pass = {PASS}", "late_penalty = 10"]
-    lines += [f"confirm.{kind} = true" for kind in ("deadline", "twice", "regraded", "missing", "no-team")]
     for heading, keys in shuffled(random, sections):
         lines += [f"[[{heading}]]", *(f"{name} = {json.dumps(value)}" for name, value in keys.items())]
     Path("semester.toml").write_text("\n".join(lines), "utf-8")

@@ -346,7 +346,7 @@ def test_marked_then_renamed(lecturer, hw1, mark):
 
 @pytest.mark.parametrize("has_text", [True])
 @pytest.mark.parametrize("is_emptied", [True, False])
-def test_an_emptied_sheet_takes_its_marks_back_and_a_deleted_one_does_not(lecturer, hw1, is_emptied):
+def test_an_emptied_or_deleted_sheet_holds_its_marks_again(lecturer, hw1, is_emptied):
     empty = (sheet := Path("reports/hw1/by-hand.csv")).read_bytes()
     lecturer.mark_in_sheet(hw1, dict.fromkeys(hw1.unmarked(), 5))
     week(lecturer)
@@ -357,7 +357,7 @@ def test_an_emptied_sheet_takes_its_marks_back_and_a_deleted_one_does_not(lectur
     lecturer.download(hw1)
     assert "earlier version still counts" not in lecturer.run("week", "hw1", "hw1.zip").said
     lecturer.run("semester", "--out", "marks")
-    assert lecturer.final_rows()[1]["hw1 (%)"] == ("not graded yet" if is_emptied else "75.00")
+    assert lecturer.final_rows()[1]["hw1 (%)"] == "not graded yet"
 
 
 @pytest.mark.parametrize("has_text", [True])
@@ -373,11 +373,13 @@ def test_a_blank_sheet_of_an_earlier_edition_takes_no_marks_back(lecturer, hw1, 
     path.write_text(json.dumps(record), "utf-8")
     for _ in ("with the old record", "with the new one"):
         said = lecturer.run("week", "hw1", "hw1.zip").said
-        assert "4 held" in said and "confirm.edited" in said
-    copy, flag = re.search(r"Copy (\S+) over it .* with (.*)\.", said).groups()
+        assert "4 held" in said and "is blank" in said
+    copy, line = re.search(r"Copy (\S+) over it .* with (.*) in the semester file", said).groups()
     if is_restored:
         shutil.copy(copy, sheet)
-    assert "is blank" not in lecturer.run("week", "hw1", "hw1.zip", *([] if is_restored else flag.split())).said
+    else:
+        lecturer.pasted["hw1"][0] = line
+    assert "is blank" not in lecturer.run("week", "hw1", "hw1.zip").said
     lecturer.run("semester", "--out", "marks")
     assert lecturer.final_rows()[1]["hw1 (%)"] == ("75.00" if is_restored else "not graded yet")
 

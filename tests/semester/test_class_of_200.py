@@ -7,6 +7,7 @@ from random import Random
 import pytest
 
 from dslab.commands.main import main
+from tests.semester.deciding import asked
 from tests.semester.random_classes import Student, expected_mark, write_class
 from tests.semester.shown_marks import HELD
 from tests.semester.test_random_classes import assert_right_marks
@@ -54,8 +55,7 @@ def test_only_the_disturbed_are_held_and_the_list_fits_on_a_screen(
 
     assert_right_marks(students, platform)
     assert [expected_mark(student, platform) for student in students].count(HELD) == held
-    offered = [sorted(re.findall(r"(?m)^ +confirm\.(\S+) = (.*)$", text)) for text in (from_week, from_semester)]
-    assert offered[0] == offered[1] and [reason for reason, _ in offered[0]] == reasons
+    assert sorted({reason for _, reason, _ in asked("hw")}) == reasons and len(asked("hw")) == held
     for text in (from_week, from_semester):
         assert len(re.findall(r"(?m)^ *held\b", text)) == len(reasons)
         assert sum(len(textwrap.wrap(line, COLUMNS)) or 1 for line in text.splitlines()) <= ROWS, text

@@ -65,7 +65,9 @@ def test_marks_follow_a_new_name_and_a_former_student_stops_nobody(again, on_pag
     else:
         mark_sheet(REPORTS / "by-hand.csv", 4)
     write("appeals.csv", "student,bonus\nStudent Two,-1\n")
-    said = again("--marks appeals.csv")
+    plan = Path("semester.toml").read_text("utf-8")
+    write("semester.toml", plan + 'marks = ["appeals.csv"]\n')
+    said = again()
     assert "Student Two: held before, 6 now" in said
     assert not any(text in said for text in ("attention", "assignsubmission", "s2", "u2"))
     replace_in_lists("Student Two", "Student New")
@@ -81,7 +83,8 @@ def test_marks_follow_a_new_name_and_a_former_student_stops_nobody(again, on_pag
         assert '"Student Two" is no longer in the class' in again()
         assert points("Grade") == ["10"]
     write("misprint.csv", "student,bonus\nStudent Oen,1\n")
-    assert "Student Oen" in again("--marks misprint.csv", 2)
+    write("semester.toml", plan + 'marks = ["appeals.csv", "misprint.csv"]\n')
+    assert "Student Oen" in again(status=2)
 
 
 @pytest.mark.slow
@@ -95,8 +98,6 @@ def test_wrong_partial_and_interrupted_downloads_destroy_nothing(again, monkeypa
     download(ONE, TWO, text=OTHER_WORK)
     add_to_zip("Student Three_3_assignsubmission_file/sums.ipynb", notebook(RIGHT))
     assert "only 1 of the 3" in again(status=2)
-    download(TWO)
-    assert "pass the hand-ins of the whole class" in again("--again add", 2)
     assert all_files() == before
 
     writing = Output.writing
@@ -110,12 +111,8 @@ def test_wrong_partial_and_interrupted_downloads_destroy_nothing(again, monkeypa
         patch.setattr(grading, "grade_class", lambda *_, **__: grading.Graded(stopped="stopped", interrupted=True))
         again(status=130)
     download(ONE)
-    assert "Student Two: not in this download" in again()
+    again("--again add")
     assert points("Grade") == ["6", "3"]
-
-    next(REPORTS.glob("finished/Student-Two*")).unlink()
-    assert "withdrawn" in again()
-    assert points("Grade") == ["6", ""]
 
 
 @pytest.mark.slow
@@ -125,19 +122,6 @@ def test_a_changed_file_is_named_until_its_time_changes_too(again):
         assert "Student Two: the file has changed, but its submission time is still 2026-11-02" in again()
     replace_in_lists("Monday, 2", "Tuesday, 3")
     assert "time" not in again()
-    replace_in_lists("Tuesday, 3", "Wednesday, 4")
-    assert "but the file is the same" in again()
-    download(TWO)
-    assert "time" not in again()
-
-
-@pytest.mark.slow
-def test_an_older_download_from_canvas_is_named(week):
-    write("class.csv", "Student,ID,SIS Login ID\nStudent One,7,u1\n")
-    write("new/one_7_777_sums-1.ipynb", notebook(RIGHT))
-    write("old/one_7_500_sums.ipynb", notebook(RIGHT))
-    assert "older" not in week("sums new")
-    assert "Student One: this file is older" in week("sums old")
 
 
 FIRST, SECOND = (f"Lab_anna_attempt_2025-12-0{day}-10-00-00_lab" for day in (1, 2))

@@ -40,7 +40,8 @@ def adjustment(student, what, name="a"):
 
 
 def files(folder):
-    return {path: (path.read_bytes(), path.stat().st_mtime_ns) for path in Path(folder).rglob("*") if path.is_file()}
+    paths = (path for path in Path(folder).rglob("*") if path.is_file() and path.stem != "decisions")
+    return {path: (path.read_bytes(), path.stat().st_mtime_ns) for path in paths}
 
 
 def test_stored_rules_count_once_and_the_folder_stays_as_it_is():

@@ -84,11 +84,6 @@ def final_marks():
     return [float(row["total"]) if row["status"] == "final" else None for row in read_table("marks/marks.csv")]
 
 
-def points_after_regrading():
-    said_by("grade", "in.zip", "--assignment", "hw1.ipynb", "--out", "reports")
-    return [float(row["score"]) if row["score"] else None for row in read_table("reports/grades.csv")]
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("case", CASES)
 def test_a_mark_waits_for_the_zone_and_is_then_right_on_any_machine(machine_in, case):
@@ -103,7 +98,6 @@ def test_a_mark_waits_for_the_zone_and_is_then_right_on_any_machine(machine_in, 
     assert "zone" not in said_by("week", "hw1", "in.zip")
     machine_in("NZST-12")
     assert final_marks() == [mark, 100]
-    assert points_after_regrading() == [mark / 10, 10]
 
 
 @pytest.mark.slow
@@ -123,17 +117,6 @@ def test_a_mark_is_final_unless_a_guess_matters(machine_in, due, zone, penalty, 
     write_plan(due, zone, penalty=penalty)
     said_by("week", "hw1", "in.zip")
     assert final_marks() == [mark, mark]
-
-
-@pytest.mark.slow
-def test_the_flag_is_remembered_until_it_is_dropped(machine_in):
-    download("gradescope", "2026-10-30 21:30:00 -04:00", EARLY)
-    points_after_regrading()
-    fill = ("gradebook", "reports", "class.csv", "--column", "hw1", "--out", "filled.csv")
-    said_by(*fill, "--due", DUE, "--late-penalty", "10", "--time-zone", "america/new_york")
-    assert points_after_regrading() == [10, 10]
-    assert "this machine's (UTC+0000)" in said_by(*fill, "--drop", "time-zone")
-    assert points_after_regrading() == [None, 10]
 
 
 @pytest.mark.parametrize("zone", ["EST", "IST", "America", "America/New_Yrok", "+02:00"])

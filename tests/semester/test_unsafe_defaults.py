@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from dslab.commands.main import main
+from tests.semester.deciding import decide
 from tests.semester.shown_marks import HELD, blank_hand_in, final_marks, scores, uploaded
 
 pytestmark = pytest.mark.slow
@@ -46,14 +47,6 @@ def marks_after_both_commands(status=0):
     return marks
 
 
-def paste_the_offered_line(capsys):
-    """Both commands have offered the same line."""
-    printed = capsys.readouterr()
-    from_week, from_semester = re.findall(r"(?m)^ +(confirm\..*)$", printed.out + printed.err)
-    assert from_week == from_semester
-    edit('reports = "reports"', f'reports = "reports"\n{from_week}')
-
-
 def in_blackboard():
     return uploaded(UPLOAD, "Username", "hw [Total Pts: 10 Score] |101")
 
@@ -80,21 +73,21 @@ def test_last_years_deadline_holds_the_whole_class():
     assert in_blackboard() == {}
 
 
-def test_a_penalty_written_as_a_fraction_holds_the_late_student_until_it_is_confirmed(capsys):
+def test_a_penalty_written_as_a_fraction_holds_the_late_student_until_it_is_confirmed():
     copy("attempts")
     edit(WRONG_WEEKDAY, "2026-10-30 23:59")
     edit("late_penalty = 10", "late_penalty = 0.1")
     assert marks_after_both_commands() == [100, 100, 100, HELD]
     assert in_blackboard() == {"sa": 10, "sb": 10, "sc": 10}
-    paste_the_offered_line(capsys)
+    assert decide("reports", "deadline") == 1
     assert marks_after_both_commands() == [100, 100, 100, 99.7]
 
 
-def test_canvas_saying_only_late_holds_the_mark_until_one_day_is_confirmed(capsys):
+def test_canvas_saying_only_late_holds_the_mark_until_one_day_is_confirmed():
     copy("canvas")
     assert marks_after_both_commands() == [100, HELD]
     assert uploaded(UPLOAD, "SIS Login ID", "hw (4711)") == {"sa": 10}
-    paste_the_offered_line(capsys)
+    edit('reports = "reports"', 'reports = "reports"\ncanvas_late_is_one_day = true')
     assert marks_after_both_commands() == [100, 90]
     assert uploaded(UPLOAD, "SIS Login ID", "hw (4711)") == {"sa": 10, "sb": 9}
 
@@ -116,11 +109,11 @@ def test_neither_an_unmarked_essay_nor_a_column_with_another_maximum_is_uploaded
     assert uploaded(UPLOAD, "Email address", "Grade") == {"s1@example.org": 15}
 
 
-def test_an_answer_that_no_check_could_judge_is_held(capsys):
+def test_an_answer_that_no_check_could_judge_is_held():
     copy("not-checked")
     assert marks_after_both_commands() == [100, HELD]
     assert uploaded(UPLOAD, "Email", "hw") == {"sa@example.org": 10}
-    paste_the_offered_line(capsys)
+    assert decide("reports", "unchecked", "0") == 1
     assert marks_after_both_commands() == [100, 0]
 
 

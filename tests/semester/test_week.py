@@ -129,12 +129,14 @@ def test_a_refused_first_export_leaves_no_mark_without_its_late_penalty(week):
     write("worksheet.csv", WORKSHEET.replace(",10,", ",6,"))
     write("bonus.csv", "student,bonus\ns2@example.org,many\n")
     add_to_zip("Student Two_2_assignsubmission_file/sums.ipynb", notebook(RIGHT))
-    assert "Do not upload anything yet" in week("sums all.zip --gradebook worksheet.csv --marks bonus.csv", 2)
+    write("semester.toml", SEMESTER + 'marks = ["bonus.csv"]\n')
+    assert "Do not upload anything yet" in week("sums all.zip --gradebook worksheet.csv", 2)
     assert points("score", "graded/sums/grades.csv") == [""]
     (page,) = Path("graded/sums/students").iterdir()
     assert "No mark yet" in page.read_text("utf-8")
     assert "Held: 1." in Path("graded/sums/index.html").read_text("utf-8")
 
+    write("semester.toml", SEMESTER)
     week("sums all.zip --gradebook worksheet.csv")
     assert points("score", "graded/sums/grades.csv") == ["4.2"] and points("Grade") == ["", "4.2"]
 
@@ -160,9 +162,8 @@ def test_marks_count_without_a_semester_file_or_a_gradebook(week):
     assert list(map(float, points("score", "reports/sums/grades.csv"))) == [9]
     assert "filled.csv" not in Path("reports/sums/index.html").read_text("utf-8")
 
-    assert "move it elsewhere" in week(f"{command} --drop marks-sums-A.json", 2)
     Path("reports/sums/marks-sums-A.json").unlink()
-    week(f"{command} --drop marks-sums-A.json")
+    week(command)
     assert points("score", "reports/sums/grades.csv") == [""]
 
     write("semester.toml", SEMESTER + EXTENSION)

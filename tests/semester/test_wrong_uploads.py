@@ -14,6 +14,7 @@ from dslab.grading.reading.collection import collect
 from dslab.grading.reading.discovery import find_hand_ins
 from dslab.semester.cli import main as semester_main
 from dslab.week.cli import main as week_main
+from tests.semester.deciding import asked, decide
 from tests.semester.test_canvas import RIGHT, notebook, zipped
 
 BLANK = notebook("None")
@@ -194,9 +195,9 @@ def test_canvas_gives_no_days_and_returns_only_notebooks(course):
     weekly, final = course.week(files), course.semester()
     assert course.marks["script"] == ("provisional", "not graded yet")
     for said in (weekly, final, page("reports/index.html")):
-        assert 'confirm.canvas-late = ["script"]' in said
+        assert "canvas_late_is_one_day = true" in said
     with Path("semester.toml").open("a") as file:
-        file.write('confirm.canvas-late = ["script"]\n')
+        file.write("canvas_late_is_one_day = true\n")
     weekly, _ = course.week(files), course.semester()
     assert course.marks["script"] == ("final", "90.00")
     front_page = page("reports/index.html")
@@ -217,7 +218,7 @@ def test_a_notebook_by_e_mail_ends_the_warning(course):
     Path("mail").mkdir()
     Path("mail/document.ipynb").write_text(RIGHT)
     said = course.week(files, "mail")
-    assert "confirm.problem" not in said and "could not be graded" not in said
+    assert "could not be graded" not in said
     assert "could not be graded" not in page("reports/index.html")
     with Path("semester.toml").open("a") as file:
         file.write('[[adjustment]]\nstudent = "document"\nwork = "hw1"\npoints = 0\nreason = "On time."\n')
@@ -239,7 +240,7 @@ def test_a_worthless_later_attempt_is_held_and_a_broken_one_cannot_better_full_p
         for time, (file, data) in zip((EARLY, LATER), uploads, strict=True)
     }
     for said in (course.week(files), course.semester()):
-        assert 'confirm.attempt = ["bare"]' in said and "has 2 points" in said
+        assert "has 2 points" in said and asked("reports") == [("bare", "attempt", "attempt")]
     assert [course.marks[login][1] for login in attempts] == ["100.00", "not graded yet", "100.00", "100.00"]
 
 
@@ -284,9 +285,10 @@ def test_a_student_fetches_the_feedback_through_nbgrader(course, tmp_path):
 
 @pytest.mark.slow
 def test_a_document_in_a_plain_folder_is_no_final_zero(course):
-    Path("semester.toml").write_text(PLAN.replace("late_penalty = 10", "late_penalty = 0") + "confirm.missing = true")
+    Path("semester.toml").write_text(PLAN.replace("late_penalty = 10", "late_penalty = 0"))
     files = {"good.ipynb": RIGHT, "Good.pdf": "%PDF-1.7", "good.ipynb.pdf": "%PDF-1.7", "document.pdf": "%PDF-1.7"}
-    assert "1 final, 1 held" in course.week(files)
+    course.week(files)
+    assert decide("reports", "missing") and "1 final, 1 held" in course.week(files)
     course.semester()
     assert course.marks["document"] == ("provisional", "not graded yet")
     assert course.marks["absent"] == ("final", "not handed in")

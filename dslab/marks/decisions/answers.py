@@ -10,6 +10,7 @@ from datetime import datetime
 from dslab.marks.decisions.facts import Facts, from_text
 from dslab.marks.decisions.sheet import Row
 from dslab.marks.holds.doubt_kinds import ATTEMPT, EXERCISE, KINDS, RULE, TIME, TOTAL
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.headings import key, number_of
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.platforms.times import read_deadline
@@ -102,7 +103,7 @@ def student_in(cell: str, find: FindStudent) -> int | None:
     return next((rows[0] for rows in found if len(rows) == 1), None)
 
 
-def read_answers(rows: Iterable[Row], find: FindStudent, notes: list[str]) -> list[Answer]:
+def read_answers(rows: Iterable[Row], find: FindStudent, notes: list[Doubt]) -> list[Answer]:
     """Return the answers that count. Of two to the same question, the later one does, if it was made on other facts.
 
     Raises:
@@ -120,11 +121,12 @@ def read_answers(rows: Iterable[Row], find: FindStudent, notes: list[str]) -> li
     return list(latest.values())
 
 
-def _answers(rows: Iterable[Row], find: FindStudent, notes: list[str]) -> Iterator[Answer]:
+def _answers(rows: Iterable[Row], find: FindStudent, notes: list[Doubt]) -> Iterator[Answer]:
     for row in rows:
         if not row["decision"]:
             if not row.is_untouched:
-                notes.append(f"{row.where}: the column `decision` is empty, so this row has no effect.")
+                detail = f"{row.where}: the column `decision` is empty, so this row has no effect."
+                notes.append(Doubt("rule", (), detail))
             continue
         answer = Answer(row, _kind_of(row), student_in(row["student"], find))
         is_for_class = key(row["student"]) in ("", EVERYBODY) and (
@@ -133,7 +135,8 @@ def _answers(rows: Iterable[Row], find: FindStudent, notes: list[str]) -> Iterat
         if answer.student is not None or is_for_class:
             yield answer
         elif row["facts"]:
-            notes.append(f"{row.where}: {visible(row['student'], 120)} is no longer in the class, so this is skipped.")
+            detail = f"{row.where}: {visible(row['student'], 120)} is no longer in the class, so this is skipped."
+            notes.append(Doubt("rule", (), detail))
         else:
             shown = visible(row["student"], 120)
             raise answer.error(f'"{shown}" is not exactly one student of the class; use a login or an e-mail address')

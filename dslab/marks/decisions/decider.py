@@ -64,7 +64,7 @@ class Decider:
 
     def __init__(self, sheet: Sheet, work: str, roster: Roster, history: History, upgrade: Upgrade | None) -> None:
         self.sheet, self.work, self.roster, self.upgrade = sheet, work, roster, upgrade
-        self._history, self._notes = history, list[str]()
+        self._history, self._notes = history, list[Doubt]()
         self._answers = read_answers(sheet.rows_for(work), self._find, self._notes)
         students = ((student_in(cell, self._find), stored) for cell, stored in sheet.record.get(work, {}).items())
         self._stored = {row: stored for row, stored in students if row is not None}
@@ -162,7 +162,7 @@ class Decider:
         self._keep_earlier_bonuses(marks)
         raise_too_high(marks, self.roster, most, extra_points)
         self._confirm(marks)
-        marks.doubts.extend(Doubt("rule", (), note) for note in self._notes)
+        marks.doubts.extend(self._notes)
 
     def _grounds_of(self, marks: Marks, row: int) -> Grounds:
         hand_in: Mapping[str, Any] = marks.counted.get(row, {})

@@ -164,7 +164,8 @@ def _disputes(
     def is_listed(name: str) -> bool:
         """The platform's verdict is about the last upload."""
         theirs = [listed_times[row] for row in matching.matches[name].rows if row in listed_times]
-        is_earlier = name in matching.timeline.times and bool(theirs) and lateness.times.get(name) not in theirs
+        first_uploads = matching.timeline.times
+        is_earlier = name in first_uploads and bool(theirs) and first_uploads[name] not in theirs
         return not is_earlier and name not in lateness.decided
 
     disputed = {

@@ -61,10 +61,13 @@ class Matching:
         return visible(self.roster.called(row), 120)
 
     def called(self, name: str) -> str:
-        """Return a hand-in's name for a message, which is its student's if they have no team and no other hand-in."""
+        """Return a hand-in's name for a message, which is its student's if they have no team."""
         rows = self.matches[name].rows
-        is_alone = len(rows) == 1 and self.claims.get(rows[0]) == [name]
-        return self.student(rows[0]) if is_alone else visible(name, 120)
+        if len(rows) != 1 or name not in self.claims.get(rows[0], ()):
+            return visible(name, 120)
+        if self.claims[rows[0]] == [name]:
+            return self.student(rows[0])
+        return f"{self.student(rows[0])} (attempt {self.codes[name]})"
 
     def rows_of(self, target: Target) -> list[int]:
         """Return the rows of everybody whom a row of a table means."""

@@ -9,7 +9,7 @@ from itertools import count
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
-from tests.semester.deciding import decide
+from tests.semester.deciding import decide_everywhere
 from tests.semester.played import commands, oracle
 from tests.semester.played.downloads import LastDownloads
 from tests.semester.played.ledger import HandIn
@@ -150,18 +150,13 @@ class Lecturer:
     def run(self, *words, may_refuse=False):
         self.write_files()
         self.last = commands.run(*words)
-        if not may_refuse and self._follow_policies():
+        if not may_refuse and decide_everywhere(self.policies):
             self.log.append(f"$ {' '.join(words)} -> asked\n{self.last.said}")
             return self.run(*words)
         self.log.append(f"$ {' '.join(words)} -> {self.last.status}\n{self.last.said}")
         self.counts["commands"] += 1
         require(may_refuse or self.last.status == 0, "the class is stopped", self.last.warnings)
         return self.last
-
-    def _follow_policies(self):
-        """Answer the open rows that her policies cover, and return how many there were."""
-        folders = [sheet.parent for sheet in Path().rglob("decisions.csv")]
-        return sum(decide(folder, reason) for folder in folders for reason in self.policies)
 
     def kill(self, writes, *words):
         self.write_files()

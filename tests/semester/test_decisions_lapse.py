@@ -1,0 +1,225 @@
+"""A decision counts only for the facts that it was made on, and every output shows the mark that counts."""
+
+import csv
+import json
+import re
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.semester.deciding import add_row, as_stored, asked, decide, rows
+from tests.semester.lab_class import (
+    BROKEN,
+    FULL,
+    HALF,
+    WRONG,
+    B,
+    blackboard,
+    download_moodle_zip,
+    download_worksheet,
+    entry,
+    feedback,
+    marks,
+    plan,
+    points,
+    totals,
+    tutor,
+    week,
+    write,
+    write_class,
+)
+from tests.semester.played import commands
+from tests.semester.played.platforms import read_table
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform == "win32", reason="Windows grades no class")]
+HELD = (None, None)
+
+
+@pytest.fixture(autouse=True)
+def _in_a_class(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    plan()
+
+
+OWLS = 'teams = { owls = ["a", "c"] }'
+
+
+@pytest.mark.parametrize("way", ["0", "right", "new_total", "confirm"])
+def test_a_decision_on_one_broken_file_does_not_cover_the_next(way):
+    blackboard(("a", 9, BROKEN), B)
+    if way == "new_total":
+        plan(entries=entry("adjustment", "a", "new_total = 0"))
+    elif way == "confirm":
+        plan('confirm.problem = ["a"]')
+        as_stored()
+    else:
+        decide("lab", "problem", way)
+    week()
+    assert marks() == (0, 0)
+    assert "new upload" in blackboard(("a", 9, BROKEN), ("a", 10, FULL[:-40]), B)
+    assert marks() == HELD
+
+
+@pytest.mark.parametrize("way", ["right", "extra_points"])
+def test_allowing_22_points_does_not_allow_215(way):
+    allowance = "extra_points = 2" if way == "extra_points" else ""
+    plan(entries=entry("adjustment", "a", "new_total = 22"))
+    assert "extra_points = 2" in blackboard(("a", 9, FULL), B) and marks() == HELD
+    plan(allowance, entry("adjustment", "a", "new_total = 22"))
+    if way == "right":
+        decide("lab", "too-high")
+    week()
+    assert marks() == (22, 110)
+    plan(allowance, entry("adjustment", "a", "new_total = 215"))
+    week()
+    assert marks() == HELD
+
+
+def test_keeping_an_appeal_after_one_new_attempt_does_not_cover_the_next():
+    plan("extra_points = 5", entry("adjustment", "a", "points = 3"))
+    uploads = [("a", 8, WRONG), ("a", 9, HALF), ("a", 10, FULL)]
+    blackboard(uploads[0], B)
+    assert "was 0, is 10" in blackboard(*uploads[:2], B) and decide("lab", "regraded")
+    week()
+    assert marks() == (13, 65)
+    blackboard(*uploads, B)
+    assert marks() == HELD
+
+
+@pytest.mark.parametrize(("appeal", "given"), [(5, 7), (4, 5)])
+def test_an_appeal_and_a_tutor_do_not_both_pay_for_one_exercise(appeal, given):
+    plan(entries=entry("adjustment", "a", f"points = {appeal}"))
+    blackboard(("a", 9, HALF), B)
+    tutor(given)
+    assert f"was 10, is {10 + given}" in week() and marks() == HELD
+
+
+def test_an_exercises_points_keep_the_late_penalty_and_a_total_does_not():
+    blackboard(("a", 12, HALF), ("c", 12, HALF), B)
+    add_row("lab", "a", "double", "7", remark="Nearly right.")
+    add_row("lab", "c", "total", "17")
+    week()
+    assert (points("a"), points("c")) == (13, 17) and "Nearly right." in feedback()
+
+
+def test_a_total_spends_no_late_days_whereas_a_time_does():
+    plan(top="late_days = 2", names=("lab", "lab2"), entries=entry("adjustment", "a", "new_total = 20"))
+    blackboard(("a", 12, FULL), ("c", 13, FULL), B)
+    add_row("lab", "c", "time", "at 2026-11-11 12:00")
+    week()
+    blackboard(("a", 19, FULL), ("c", 19, FULL), B, name="lab2")
+    assert [points(who, name) for who in "ac" for name in ("lab", "lab2")] == [20, 20, 20, 18]
+
+
+def test_a_doubt_about_a_rule_has_one_row_whose_answer_ends_only_that_hold():
+    plan("late_penalty = 0.1")
+    blackboard(("a", 11, FULL), ("c", 12, FULL), ("d", 12, BROKEN), B)
+    assert [row["student"] for row in rows("lab") if row["question"] == "rule"] == ["everybody"]
+    decide("lab", "deadline")
+    week()
+    assert [points(who) for who in "acd"] == [19.98, 19.96, None]
+    plan("late_penalty = 0.2")
+    week()
+    assert points() is None
+
+
+@pytest.mark.parametrize(
+    ("encoding", "delimiter"), [("cp1252", ";"), ("utf-16", "\t"), ("utf-8", ","), ("cp1251", ";")]
+)
+def test_the_file_survives_a_spreadsheet(encoding, delimiter):
+    blackboard(("a", 9, BROKEN), ("c", 9, BROKEN), B)
+    table = rows("lab")
+    table[0] |= {"decision": "7,5" if delimiter == ";" else "7.5", "remark": "Read on paper."}
+    with Path("lab/decisions.csv").open("w", encoding=encoding, errors="replace", newline="") as file:
+        writer = csv.DictWriter(file, list(reversed(table[0])), delimiter=delimiter)
+        writer.writeheader()
+        writer.writerows(reversed(table))
+    for _ in ("as she saved it", "as dslab has left it"):
+        week()
+        assert (points("a"), points("c")) == (7.5, None)
+
+
+def test_work_in_a_table_has_its_decisions_beside_the_semester_file():
+    write("talk.csv", "student,points\na,12\nb,8\nc,8\nd,8\n")
+    write(
+        "semester.toml", 'class = "class.csv"\n[[work]]\nname = "talk"\nweight = 1\ntable = "talk.csv"\nmax_points = 10'
+    )
+    assert totals()["a"] is None and asked(".") == [("a", "too-high", "total")]
+    decide(".", "too-high", "10")
+    assert totals()["a"] == 100
+    write("talk.csv", "student,points\na,2\nb,8\nc,8\nd,8\n")
+    assert totals()["a"] is None
+
+
+@pytest.mark.parametrize("uploader", "ac")
+@pytest.mark.parametrize("in_class_list", [True, False])
+def test_one_members_extension_counts_for_the_team_even_if_she_leaves(uploader, in_class_list):
+    teams = {"a": "owls", "b": "bats", "c": "owls", "d": "bats"} if in_class_list else {}
+    plan("" if in_class_list else OWLS, entry("extension", "c", "days = 2"))
+    write_class(**teams)
+    blackboard((uploader, 12, FULL), B)
+    assert (marks("a"), marks("c")) == ((20, 100), (20, 100))
+    write_class("abd", **teams)
+    week()
+    assert marks() == (20, 100)
+
+
+def test_two_extensions_that_may_add_up_are_held():
+    plan(entries=entry("extension", "a", "days = 2") + entry("extension", "a", "days = 1"))
+    blackboard(("a", 13, FULL), B)
+    assert marks() == HELD
+
+
+def test_one_members_doubt_leaves_the_others_page_alone():
+    plan(OWLS, entry("adjustment", "c", "points = 50"))
+    blackboard(("a", 9, HALF), B)
+    assert (points("a"), points("c")) == (10, None) and "No mark yet" not in feedback()
+
+
+def test_every_page_shows_a_tutors_points():
+    blackboard(("a", 9, HALF), B)
+    tutor(7)
+    week()
+    assert points() == 17 and re.findall(r"(?:succ|double): (\S+) of 10 points", feedback()) == ["10", "7"]
+    (path,) = (path for path in Path("lab/gradescope").rglob("*.json") if "_a_" in str(path))
+    assert sum(test.get("score", 0) for test in json.loads(path.read_bytes())["tests"]) == 17
+    assert "Nearly." in Path("lab/by-hand.html").read_text("utf-8")
+
+
+def test_the_front_pages_placeholder_does_not_reach_the_student():
+    plan(entries=entry("adjustment", "a", "points = 3", reason="…"))
+    blackboard(("a", 9, HALF), B)
+    assert points() == 13 and "…" not in feedback()
+
+
+def test_a_rule_ends_when_it_leaves_the_semester_file():
+    plan('strike = ["double"]')
+    blackboard(("a", 9, HALF), B)
+    assert marks() == (20, 100)
+    plan()
+    week()
+    assert marks() == (10, 50)
+
+
+@pytest.mark.parametrize("table", ["lab-sheet.csv", "book.csv"])
+def test_the_first_upload_leaves_a_typed_mark(table):
+    uploads = [("a", 9, HALF), ("b", 9, HALF)]
+    download_worksheet(*uploads, a=17)
+    download_moodle_zip(*uploads)
+    write("book.csv", "Name,Login,Email,lab\nStudent A,a,a@example.org,17\nStudent B,b,b@example.org,\n")
+    plan("late_penalty = 0")
+    week("--gradebook", table)
+    cells = [row.get("Grade", row.get("lab")) for row in read_table("lab/gradebook.csv")]
+    assert points() is None and "10" in cells and {*cells} <= {"", "17", "10"} and cells.count("10") == 1
+
+
+@pytest.mark.parametrize(("line", "expected"), [("", None), ("paper = false", 0)])
+def test_a_blank_written_answer_needs_a_marker_only_if_it_may_be_on_paper(line, expected):
+    assert commands.run("exam", "midterm", "--students", "class.csv", "--written", "--out", "EXAMS").status == 0
+    work = f'name = "midterm"\nweight = 1\nreports = "midterm"\nassignment = "EXAMS"\n{line}'
+    write("semester.toml", f'class = "class.csv"\n[[work]]\n{work}')
+    for exam in Path("EXAMS/notebooks").iterdir():
+        write(f"in/{exam.name}", exam.read_text("utf-8"))
+    assert commands.run("week", "midterm", "in").status == 0
+    assert points(name="midterm") == expected

@@ -1,0 +1,184 @@
+"""The reports keep every attempt, so that no later download can turn a right mark into a wrong one."""
+
+import json
+import sys
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from tests.semester.deciding import add_row, asked, decide
+from tests.semester.lab_class import (
+    BLANK,
+    FULL,
+    HALF,
+    WRONG,
+    B,
+    blackboard,
+    download_moodle_zip,
+    download_worksheet,
+    marks,
+    moodle,
+    notebook,
+    pack,
+    plan,
+    points,
+    totals,
+    week,
+    write,
+)
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform == "win32", reason="Windows grades no class")]
+HELD = (None, None)
+
+
+@pytest.fixture(autouse=True)
+def _in_a_class(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    plan()
+
+
+SAVED_AGAIN = json.dumps(json.loads(FULL), indent=1)
+CANVAS = "Student,ID,SIS Login ID,lab (88)\n    Points Possible,,,20\n" + "".join(
+    f'"{login.upper()}, Student",{number},{login},\n' for number, login in enumerate("abcd", 131)
+)
+
+
+def again_on_moodle():
+    return week("--gradebook", "lab-sheet.csv")
+
+
+def code_of(who, worth):
+    """Return the code that the front page gives an attempt."""
+    page = text_of("lab/index.html")
+    return re.search(rf"Student {who.upper()}\b.*?\b([a-z]{{6}})\b[^;]*?\b{worth} points", page)[1]
+
+
+@pytest.mark.parametrize(
+    ("uploads", "expected"),
+    [
+        ([(12, FULL)], 16),
+        ([(9, FULL), (13, FULL)], 20),
+        ([(9, FULL), (13, SAVED_AGAIN)], 20),
+        ([(8, FULL), (9, BLANK)], 20),
+        ([(8, FULL), (9, HALF)], 10),
+        ([(8, FULL), (9, HALF), (13, FULL)], 20),
+        ([(8, HALF), (12, FULL), (13, HALF)], 10),
+        ([(9, FULL), (13, notebook("return 1 + n"))], None),
+    ],
+    ids=["late", "same file", "same answers", "blank", "worse", "A B A", "B A B", "as good but late"],
+)
+@pytest.mark.parametrize("platform", ["Blackboard", "Moodle", "Moodle, backwards"])
+def test_the_last_answers_count_from_their_first_upload(platform, uploads, expected):
+    uploads = [("a", day, text) for day, text in uploads]
+    if platform == "Blackboard":
+        blackboard(*uploads, B)
+    else:
+        for upload in uploads if platform == "Moodle" else reversed(uploads):
+            moodle(upload, B)
+    assert points() == expected
+
+
+def test_the_best_attempt_may_be_one_that_moodle_no_longer_has():
+    plan('attempt = "best"')
+    moodle(("a", 9, FULL), B)
+    moodle(("a", 13, HALF), B)
+    assert points() == 20
+
+
+def test_a_repaired_check_regrades_the_attempts_of_earlier_downloads():
+    plan('attempt = "best"', check="assert double(4) == 8 and double.__code__.co_consts[-1] == 2")
+    moodle(("a", 8, notebook(double="return n + n")), B)
+    moodle(("a", 9, HALF), B)
+    assert points() == 10
+    plan('attempt = "best"')
+    again_on_moodle()
+    assert points() == 20
+
+
+def test_a_new_worksheet_beside_an_old_zip_is_no_repeated_upload():
+    moodle(("a", 9, HALF), B)
+    download_worksheet(("a", 12, FULL), B)
+    assert "the zip is older" in again_on_moodle() and points() is None
+    moodle(("a", 12, FULL), B)
+    assert points() == 16
+
+
+def test_new_answers_beside_an_old_worksheet_do_not_get_its_time():
+    moodle(("a", 9, HALF), B)
+    download_moodle_zip(("a", 12, FULL), B)
+    assert "submission time is still" in again_on_moodle() and points() is None
+    moodle(("a", 12, FULL), B)
+    assert points() == 16
+
+
+def test_an_attempt_can_be_chosen_or_ignored_although_nothing_is_held():
+    blackboard(("a", 8, FULL), ("a", 9, HALF), B)
+    for question, worth in (("attempt", 20), ("ignore", 10)):
+        Path("lab/decisions.csv").unlink()
+        week()
+        assert points() == 10
+        add_row("lab", "a", question, code_of("a", worth))
+        week()
+        assert marks() == (20, 100)
+
+
+def test_a_whole_download_can_be_ignored():
+    moodle(("a", 8, FULL), ("b", 8, FULL))
+    moodle(("a", 9, HALF), ("b", 9, HALF), ("c", 9, HALF))
+    code = json.loads(Path("lab/attempts/index.json").read_bytes())["last"]
+    assert code in text_of("lab/index.html")
+    add_row("lab", "", "ignore", code)
+    moodle(("a", 8, FULL), ("b", 8, FULL))
+    assert [points(who) for who in "abc"] == [20, 20, None]
+
+
+def test_a_last_attempt_without_points_waits_for_a_decision():
+    moodle(("a", 8, FULL), B)
+    moodle(("a", 9, WRONG), B)
+    assert asked("lab") == [("a@example.org", "attempt", "attempt")]
+    decide("lab", "attempt", code_of("a", 20))
+    again_on_moodle()
+    assert points() == 20
+
+
+def test_a_blank_notebook_spends_no_late_days():
+    plan(top="late_days = 2", names=("lab", "lab2"))
+    blackboard(("a", 12, BLANK), B)
+    blackboard(("a", 19, FULL), B, name="lab2")
+    assert points(name="lab2") == 20
+
+
+def test_canvas_orders_attempts_by_their_numbers_and_may_rename_a_student():
+    write("class.csv", CANVAS)
+    pack({"astudent_131_777_lab-1.ipynb": FULL, "bstudent_132_502_lab.ipynb": FULL})
+    week()
+    write("class.csv", CANVAS.replace("A, Student", "Z, Student"))
+    pack({"zstudent_131_500_lab.ipynb": HALF, "bstudent_132_502_lab.ipynb": FULL})
+    week()
+    assert totals() == {"a": 100, "b": 100, "c": 0, "d": 0}
+
+
+def test_a_number_in_the_name_of_a_file_renames_nobody():
+    write("class.csv", CANVAS)
+    pack({"astudent_131_501_x_132_777_lab.ipynb": FULL, "bstudent_132_502_lab.ipynb": HALF})
+    week()
+    assert [totals()[who] for who in "ab"] == [100, 50]
+
+
+def test_a_canvas_group_holds_those_who_may_be_in_it():
+    write("class.csv", CANVAS)
+    pack({"owls_131_501_lab.ipynb": FULL, "bstudent_132_502_lab.ipynb": FULL})
+    week()
+    assert totals() == {"a": 100, "b": 100, "c": None, "d": None}
+
+
+def test_a_notebook_by_e_mail_gets_its_time_from_a_decision_and_feedback_like_the_others():
+    write("mail/a.ipynb", FULL)
+    download_worksheet(B, ("c", 9, HALF))
+    download_moodle_zip(B, ("c", 9, HALF))
+    week("mail", "--gradebook", "lab-sheet.csv")
+    assert decide("lab", "time", "at 2026-11-11 12:00") == 1
+    week("mail", "--gradebook", "lab-sheet.csv")
+    with zipfile.ZipFile("lab/moodle-feedback.zip") as sent:
+        assert points() == 18 and any("Student A" in name for name in sent.namelist())
