@@ -20,7 +20,6 @@ from dslab.authoring.cells import Source, SourceCell, short_name
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.questions import problem_flaws
 from dslab.grading.reading import regions
-from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.reading.required_programs import lacking
@@ -29,6 +28,7 @@ from dslab.grading.running import worker
 from dslab.grading.running.outcome import Outcome, Ran
 from dslab.grading.running.tracebacks import error_line
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
+from dslab.grading.scoring.always_true import always_true
 from dslab.grading.scoring.own_exercises import empty_tests
 from dslab.grading.scoring.points import message_of
 from dslab.grading.scoring.reference_solution import ungradable_checks

@@ -68,7 +68,8 @@ class Keeper:
             with suppress(MachineError):  # grading will say so
                 copy = copy_of(hand_in, reader)
                 known = about[hand_in.name] | {"content": copy.content}
-                attempts[hand_in.name] = attempt = self._attempt(hand_in.name, sources[hand_in.name], known)
+                attempt = self._attempt(hand_in.name, sources[hand_in.name], known)
+                attempts[hand_in.name] = attempt
                 self._write(attempt, copy)
                 self._follow_renaming(hand_in.name, sources[hand_in.name])
         if attempts:
@@ -116,7 +117,8 @@ class Keeper:
     def _note_download(self, found: Sequence[Found], attempts: Sequence[Attempt]) -> None:
         paths = {(hand_in.upload or hand_in).path for hand_in in found}
         saved = max(self._saved(path) for path in paths)
-        code = self._kept.last = code_for(sorted({attempt.file for attempt in attempts}))
+        code = code_for(sorted({attempt.file for attempt in attempts}))
+        self._kept.last = code
         name = next(iter(paths)).name if len(paths) == 1 else "a folder"
         download = self._kept.downloads.setdefault(code, KeptDownload(name, saved))
         download.saved = max(download.saved, saved)

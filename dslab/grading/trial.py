@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from dslab.common.limits import ANSWER_SECONDS
-from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of, missing_assert
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.reading.support_files import Beside
+from dslab.grading.scoring.always_true import always_true
 from dslab.grading.scoring.own_exercises import PROVED as PROVED
 from dslab.grading.scoring.own_exercises import fingerprints as fingerprints
 from dslab.grading.scoring.own_exercises import unproved as unproved

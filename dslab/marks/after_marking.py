@@ -11,9 +11,9 @@ from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Final, Held
 from dslab.marks.items import Item, items_csv, items_of, mean_of
-from dslab.marks.mark_rows import ADJUSTMENT, PENALTY, rows_of
 from dslab.marks.platforms.tables import csv_text, no_formula
 from dslab.marks.report_pages import TEMPLATES, page_from
+from dslab.marks.steps.mark_rows import ADJUSTMENT, PENALTY, rows_of
 from dslab.marks.text import visible
 
 PAGE = "after-marking.html"

@@ -46,6 +46,7 @@ FIRST, LAST = (tuple(WORDS[kind].split(", ")) for kind in ("first", "last"))
 _DOWNLOAD_AGAIN = ("If anyone has entered marks since you downloaded the table, download it again and rerun this "
                    "command first.")
 NO_UPLOAD = "nothing to upload yet, because the platform's column has a different maximum"
+_NO_FILE = "no semester file names these reports; to apply its deadline and other rules, pass --semester"
 WHERE_RULES_ARE = ("Deadlines, penalties and all other rules come from the semester file. The markers' files count "
                    "while they lie in the reports folder.")
 
@@ -165,6 +166,9 @@ def _parser() -> Parser:
                         help="the column for the points, without any number that the platform appends to its name")
     parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv",
                         help="where to write the filled gradebook")
+    parser.add_argument("--semester", type=Path, dest="semester_file", metavar="FILE",
+                        help="the semester file; by default, the one last used with these reports, or else the "
+                             "semester.toml that names them, in the current folder or in one above the reports")
     parser.set_defaults(semester=None, notes=())
     return parser
 
@@ -184,7 +188,7 @@ def prepare_export(options: argparse.Namespace) -> Export:
 
 def _account(export: Export, settled: Settled, results: Sequence[Data], changes: list[str] | None) -> list[str]:
     """Returns lines on the rules, on how the tables were read, and on whose points have changed."""
-    lines = [f"applying the rules and decisions in {export.semester['semester']}"] if export.semester else []
+    lines = [f"applying the rules and decisions in {export.semester['semester']}"] if export.semester else [_NO_FILE]
     lines += [line for line in settled.lines if line not in settled.routine]
     if settled.routine:
         written, left = sum(map(count_unmarked, results)), sum(map(count_unmarked, settled.hand_ins.values()))

@@ -20,8 +20,9 @@ LAST_RUN = "last-run.json"
 
 def for_reports(source: Source, work: Work, course: Class, people: People, export: Export) -> Decider:
     """Return the decisions in a folder of reports."""
-    sheet = export.sheet = course.sheets.get(source.path.resolve()) or export.sheet
+    sheet = course.sheets.get(source.path.resolve()) or export.sheet
     course.sheets[source.path.resolve()] = sheet
+    export.sheet = sheet
     upgrade = None if sheet.has_record else upgrade_from(export.last, people, _confirmed(source, course, people))
     name = _name_in_sheet(source, work) if course.is_shared(source.path) else ""
     return Decider(sheet, name, people, export.history, upgrade)

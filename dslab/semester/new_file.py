@@ -86,7 +86,8 @@ def _reports(work: dict[str, Any]) -> list[str]:
         return ['reports = "reports/project"']
     if work["kind"] != "builds":
         exams = _commented(f'# assignment = "exams/{work["kind"]}"', "the folder from `exam --out`")
-        return [f'reports = "reports/{work["kind"]}"', exams]
+        paper = _commented("# paper = false", "if nobody writes on paper")
+        return [f'reports = "reports/{work["kind"]}"', exams, paper]
     lines = []
     for name in work["notebooks"]:
         lines += ["", "[[work.part]]", f'reports = "reports/{name}"']

@@ -431,6 +431,8 @@ class _Reports:
         self._hold_outsiders()
         if in_doubt := lacking_work(settled).intersection(self.listed.in_doubt):
             settled.doubts.raise_doubt("team", in_doubt)
+        if self.listed.teams and (moved := self.former.moved(settled)):
+            settled.doubts.raise_doubt("new-team", moved)
         if not self.is_exported:  # an export says this in the terms of its gradebook's rows
             settled.doubts.extend(self._on_names())
         raise_unassigned(settled, self.comparison.uploads.newest.unassigned)

@@ -22,7 +22,7 @@ class ListedTeams(NamedTuple):
 
     Attributes:
         teams: by student, if every team has handed in together.
-        in_doubt: otherwise, the members of those teams that have.
+        in_doubt: otherwise, the members of those teams that may have.
     """
 
     teams: dict[int, str]
@@ -44,7 +44,10 @@ def listed_teams(course: Class, people: People, results: Sequence[Entry], rules:
             handed_in[key(team)].add(answered)
     if all(len(works) == 1 for works in handed_in.values()):
         return ListedTeams(teams, [])
-    return ListedTeams({}, [row for row, team in teams.items() if len(handed_in[key(team)]) == 1])
+    together = {team for team, works in handed_in.items() if len(works) == 1}
+    may_be_teamwork = 2 * len(together) >= len(handed_in)  # and one member has uploaded a draft
+    in_doubt = handed_in.keys() if may_be_teamwork else together
+    return ListedTeams({}, [row for row, team in teams.items() if key(team) in in_doubt])
 
 
 class FormerTeams:
@@ -74,8 +77,18 @@ class FormerTeams:
                 rows.add(remaining[0])
         return sorted(rows)
 
+    def moved(self, settled: Settled) -> set[int]:
+        """Return the students who have shared a hand-in that is not theirs any more."""
+        moved: set[int] = set()
+        for name in self._members.keys() & settled.matches.keys():
+            if rows := settled.matches[name].rows:
+                moved.update(set(self._rows(self._members[name])).difference(rows))
+        return moved
+
     def to_store(self, settled: Settled) -> dict[str, list[Person]]:
-        """Return the "teams" of the next export."""
+        """Return the "teams" of the next export. They stay as they are while a change is in doubt."""
+        if any(doubt.kind == "new-team" for doubt in settled.doubts):
+            return self._members
         teams = {}
         for name, match in settled.matches.items():
             present = [self._people.person(row)[:4] for row in match.rows if row <= self._people.size]

@@ -153,11 +153,17 @@ class SemesterColumn:
             export.flags = not_in_file(export.flags, self.pieces[0][1], export)
 
 
-def semester_of(reports: Path) -> SemesterColumn | None:
-    """Return a folder's column by the semester file of its last export, or else by the one in the current folder."""
+def semester_of(reports: Path, given: Path | None = None) -> SemesterColumn | None:
+    """Return a folder's column by the given semester file, by that of its last export, or by one nearby."""
+    if given:
+        plan = read_plan(given, check_paths=False)
+        if reports.resolve() not in plan.folders:
+            raise GradebookError(f"{given}: no work has {reports} as its `reports`; add its entry")
+        return SemesterColumn(plan, plan.folders[reports.resolve()])
+    above = [folder / "semester.toml" for folder in reports.resolve().parents if folder != Path.cwd()]
     recorded = Export(reports, afresh=True).last.get("semester")
     files = [Path(os.path.normpath(reports.resolve() / recorded))] if recorded else []
-    for file in filter(Path.is_file, [*files, Path("semester.toml")]):
+    for file in filter(Path.is_file, [*files, Path("semester.toml"), *above]):
         try:
             plan = read_plan(file, check_paths=False)
             if pieces := plan.folders.get(reports.resolve()):
@@ -169,6 +175,6 @@ def semester_of(reports: Path) -> SemesterColumn | None:
     if recorded:
         raise GradebookError(
             f"{files[0]} had the rules for {reports}, but it is missing or no longer names that folder; restore it, or "
-            "run this command in the folder of your semester file"
+            "pass --semester"
         )
     return None

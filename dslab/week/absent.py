@@ -54,8 +54,6 @@ def find_absent(
 
     def is_replaced(old: Data, new: Data) -> bool:
         first, second = sources[old["name"]], sources[new["name"]]
-        if "is_kept" in old:
-            return False
         has_fixed_owner = first.student == second.student or first.platform != "gradescope"  # its groups can change
         if first.platform and first.platform == second.platform and has_fixed_owner:
             is_renamed = old.get("content") == new.get("content") or bool(former_fingerprint(old, new))
@@ -77,4 +75,4 @@ def find_absent(
     seen = {(old["name"], old.get("digest")) for old in before}
     digests = {new["digest"] for new in now if "digest" in new and new["name"] not in earlier}
     gone = [old for old in before if old["name"] not in names]
-    return [old for old in gone if counts(old) and not any(is_replaced(old, new) for new in now)]
+    return [old for old in gone if counts(old) and ("is_kept" in old or not any(is_replaced(old, new) for new in now))]

@@ -10,7 +10,7 @@ from dslab.semester.weekly import semester_of
 
 
 def _complete(options: argparse.Namespace) -> None:
-    options.semester = semester_of(options.reports)
+    options.semester = semester_of(options.reports, options.semester_file)
 
 
 def main(argv: Sequence[str] | None = None) -> int:

@@ -13,10 +13,10 @@ from dslab.authoring import cli
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import read_source
 from dslab.check.exercises.feedback import CheckFailed
-from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.reading.support_files import NOTHING
+from dslab.grading.scoring.always_true import always_true
 from dslab.grading.trial import try_assignment
 from dslab.release import assignment as release
 from dslab.release.files import CourseError

@@ -67,6 +67,7 @@ def test_an_exam_with_open_work_and_a_second_grading(home):
     assert [(row["title"], row["share"]) for row in difficulty if row["row"]] == [
         ("SECRET: majorities overlap.", "100%"), ("SECRET: one vote.", "50%")]
     assert run("grade", home / "in", "--assignment", home / "exams", "--out", home / "out") == 0
+    assert run("gradebook", home / "out", home / "class.csv", "--column", "Grade", "--out", home / "filled.csv") == 0
     assert tables(home / "out") == before and shares()["question-8"] == "0.80"
 
 

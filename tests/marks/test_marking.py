@@ -144,7 +144,7 @@ def test_an_exam_from_the_page_to_the_students(home, capsys):
     (home / "ada.json").write_text(saved("Ada", marks))
     export = ("gradebook", home / "out", home / "class.csv", "--column", "Grade", "--out", home / "filled.csv")
     grade = ("grade", home / "in", "--assignment", home / "exams", "--out", home / "out")
-    assert run(*export, "--marks", home / "ada.json") == 0 and run(*grade) == 0
+    assert run(*export, "--marks", home / "ada.json") == 0 and run(*grade) == 0 and run(*export) == 0
     assert [row["Grade"] for row in sheet(home, "filled.csv")] == [""] * 4  # three more questions wait for their marks
     assert data_in(home / "out") == data
     for page in pages(home, "Anna") + pages(home, "cleo"):

@@ -33,7 +33,6 @@ from dslab.semester import cli as semester
 from tests.cases import slow_case
 from tests.marks import saved_rules as gradebook
 from tests.marks.test_marks_and_lateness import ASSIGNMENT
-from tests.semester.deciding import decide
 
 INPUTS = Path(__file__).parents[1] / "inputs" / "moodle"
 SOURCES = Path(__file__).parents[2] / "notebooks" / "source"
@@ -277,11 +276,13 @@ def test_another_time_zone_and_a_spreadsheets_changes_are_named(download, fill):
     assert "spreadsheet program" in fill("\n".join(";".join(row) for row in csv.reader(text.splitlines())))
 
 
-def test_a_bonus_does_not_cost_the_grade(download, fill):
+def test_a_bonus_does_not_cost_the_grade(download, fill, capsys):
     download("solo-slim")
-    fill(sheet("solo-worksheet"), "--marks", INPUTS / "bonus.csv")
-    assert decide("R", "too-high")
-    assert "Jürgen Müßig: Moodle skips a grade above" in fill(sheet("solo-worksheet"))
+    assert "`extra_points = " in fill(sheet("solo-worksheet"), "--marks", INPUTS / "bonus.csv")
+    work = 'name = "hw"\nweight = 1\nreports = "R"\nextra_points = 10'
+    Path("semester.toml").write_text(f'class = "sheet.csv"\n[[work]]\n{work}', "utf-8")
+    assert gradebook.with_semester_file(["R", "sheet.csv", "--column", "Grade", "--out", "F.csv"]) == 0
+    assert "Jürgen Müßig: Moodle skips a grade above" in capsys.readouterr().err
     assert imported()[42] == 34
 
 

@@ -10,7 +10,6 @@ import pytest
 from dslab import check_history, new_project, watch_project
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.check.consistency.history import Operation
-from tests.marks.saved_rules import dslab as main
 from dslab.project.briefs import BRIEFS
 from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED, hidden
@@ -21,6 +20,7 @@ from dslab.project.reference import Reference, serving
 from dslab.project.report import result_of
 from dslab.project.runs import simulated
 from dslab.project.team import ProjectError, read_team
+from tests.marks.saved_rules import dslab as main
 from tests.project import teams
 from tests.project.designs import INPUTS
 from tests.sections import section, shipped

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 
 from dslab import new_project
-from tests.marks.saved_rules import dslab as main
 from dslab.marks.results import unmarked
 from dslab.marks.text import points_text
 from dslab.project import bounds, cli, service_file
@@ -19,6 +18,7 @@ from dslab.project.files import ProjectError, find_teams, project_in
 from dslab.project.start import SKELETON
 from dslab.project.team import read_team
 from dslab.services.confined import MachineError
+from tests.marks.saved_rules import dslab as main
 from tests.project.teams import WORKED
 
 FILES = {file.name: file.read_bytes() for file in SKELETON.iterdir() if file.is_file()}

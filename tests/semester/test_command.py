@@ -169,8 +169,9 @@ def test_homework_alone_does_not_pass(final, result):
 
 def test_the_manual_has_every_key_and_its_examples_run():
     manual = "".join((ROOT / "dslab/docs" / page).read_text("utf-8") for page in ("final-marks.md", "gradebook.md"))
+    only_stored = {"confirm"}  # an earlier edition's lines are converted
     manual = manual.replace("02-consensus", "Midterm")
-    assert [name for names in KEYS.values() for name in names
+    assert [name for names in KEYS.values() for name in set(names) - only_stored
             if not re.search(rf"`\[*{name}|\b{name}( =|]])", manual)] == []
     shutil.copytree("a", "reports/midterm")
     write("class.csv", "Login,Email\nanna,s5@example.org\nben,s8@example.org\ncleo,s2@example.org\n")

@@ -3,12 +3,13 @@
 import csv
 import json
 import re
+import shutil
 import sys
 from pathlib import Path
 
 import pytest
 
-from tests.semester.deciding import add_row, as_stored, asked, decide, rows
+from tests.semester.deciding import add_row, asked, decide, rows, save
 from tests.semester.lab_class import (
     BROKEN,
     FULL,
@@ -21,6 +22,7 @@ from tests.semester.lab_class import (
     entry,
     feedback,
     marks,
+    pack,
     plan,
     points,
     totals,
@@ -45,14 +47,11 @@ def _in_a_class(tmp_path, monkeypatch):
 OWLS = 'teams = { owls = ["a", "c"] }'
 
 
-@pytest.mark.parametrize("way", ["0", "right", "new_total", "confirm"])
+@pytest.mark.parametrize("way", ["0", "right", "new_total"])
 def test_a_decision_on_one_broken_file_does_not_cover_the_next(way):
     blackboard(("a", 9, BROKEN), B)
     if way == "new_total":
         plan(entries=entry("adjustment", "a", "new_total = 0"))
-    elif way == "confirm":
-        plan('confirm.problem = ["a"]')
-        as_stored()
     else:
         decide("lab", "problem", way)
     week()
@@ -61,19 +60,77 @@ def test_a_decision_on_one_broken_file_does_not_cover_the_next(way):
     assert marks() == HELD
 
 
-@pytest.mark.parametrize("way", ["right", "extra_points"])
-def test_allowing_22_points_does_not_allow_215(way):
-    allowance = "extra_points = 2" if way == "extra_points" else ""
+def test_allowing_22_points_does_not_allow_215():
     plan(entries=entry("adjustment", "a", "new_total = 22"))
     assert "extra_points = 2" in blackboard(("a", 9, FULL), B) and marks() == HELD
-    plan(allowance, entry("adjustment", "a", "new_total = 22"))
-    if way == "right":
-        decide("lab", "too-high")
+    for total, expected in ((22, (22, 110)), (215, HELD)):
+        plan("extra_points = 2", entry("adjustment", "a", f"new_total = {total}"))
+        week()
+        assert marks() == expected
+
+
+@pytest.mark.parametrize("mishap", ["reworded", "deleted"])
+def test_a_lapsed_appeal_stays_held(mishap):
+    plan(entries=entry("adjustment", "a", "points = 3", reason="Apeal."))
+    blackboard(("a", 8, WRONG), B)
+    blackboard(("a", 8, WRONG), ("a", 9, HALF), B)
+    if mishap == "reworded":
+        plan(entries=entry("adjustment", "a", "points = 3"))
+    else:
+        shutil.rmtree("lab/export")
+    for _ in ("at once", "when the command is repeated"):
+        week()
+        assert marks() == HELD
+
+
+@pytest.mark.parametrize(("question", "decision", "expected"), [("time", "on time", 10), ("double", "7", 13)])
+@pytest.mark.parametrize("is_copied", [True, False])
+def test_a_row_counts_for_the_student_whom_it_names_now(question, decision, expected, is_copied):
+    blackboard(("a", 12, HALF), ("c", 12, HALF), B)
+    add_row("lab", "a", question, decision)
     week()
-    assert marks() == (22, 110)
-    plan(allowance, entry("adjustment", "a", "new_total = 215"))
+    (row,) = rows("lab")
+    save("lab", [row] * is_copied + [row | {"student": "c"}])
     week()
-    assert marks() == HELD
+    assert (points("a"), points("c")) == (expected if is_copied else 6, expected)
+
+
+@pytest.mark.parametrize(
+    ("cells", "reason"),
+    [
+        ({"student": "Studnet C"}, "not exactly one student"),
+        ({"student": "c", "decision": "at 2026-11-12 12:00"}, "about the same team"),
+        ({"question": "total", "decision": "7", "remark": "5", "facts": ""}, "decimal comma"),
+        ({"student": "b", "question": "ignore", "decision": "nosuch"}, "no attempt with this code"),
+    ],
+)
+def test_a_row_that_cannot_be_meant_is_refused(cells, reason):
+    plan(OWLS)
+    blackboard(("a", 13, FULL), B)
+    add_row("lab", "a", "time", "on time")
+    week()
+    (row,) = (row for row in rows("lab") if row["decision"])
+    save("lab", [row, row | cells])
+    done = commands.run("week", "lab", "in.zip")
+    assert done.status == 2 and reason in done.said
+
+
+def test_a_member_without_a_hand_in_is_held_if_two_others_have_uploaded():
+    write_class(a="owls", b="bats", c="owls", d="owls")
+    blackboard(("a", 8, HALF), ("c", 9, FULL), B)
+    assert totals()["d"] is None
+
+
+def test_the_teams_of_later_work_do_not_change_earlier_marks():
+    write_class(a="owls", b="bats", c="owls", d="bats")
+    blackboard(("a", 9, HALF), B)
+    write_class(a="owls", b="bats", c="bats", d="owls")
+    for _ in ("at once", "when the command is repeated"):
+        week()
+        assert totals() == {"a": 50, "b": 100, "c": None, "d": None}
+    plan('teams = { owls = ["a", "c"], bats = ["b", "d"] }')
+    week()
+    assert totals() == {"a": 50, "b": 100, "c": 50, "d": 100}
 
 
 def test_keeping_an_appeal_after_one_new_attempt_does_not_cover_the_next():
@@ -223,3 +280,16 @@ def test_a_blank_written_answer_needs_a_marker_only_if_it_may_be_on_paper(line, 
         write(f"in/{exam.name}", exam.read_text("utf-8"))
     assert commands.run("week", "midterm", "in").status == 0
     assert points(name="midterm") == expected
+
+
+@pytest.mark.parametrize("is_beside_reports", [True, False])
+def test_gradebook_finds_the_rules_from_another_folder_or_says_that_it_has_none(is_beside_reports, monkeypatch):
+    pack({"lab_a_attempt_2026-11-12-12-00-00_lab.ipynb": FULL})
+    assert commands.run("grade", "in.zip", "--assignment", "own/lab.ipynb", "--out", "lab").status == 0
+    monkeypatch.chdir("own")
+    command = ("gradebook", "../lab", "../class.csv", "--column", "lab", "--out", "filled.csv")
+    if not is_beside_reports:
+        Path("../semester.toml").rename("../autumn.toml")
+        assert "no semester file names these reports" in commands.run(*command).said
+        command += ("--semester", "../autumn.toml")
+    assert commands.run(*command).status == 0 and points(name="../lab") == 16

@@ -99,6 +99,7 @@ def test_wrong_partial_and_interrupted_downloads_destroy_nothing(again, monkeypa
     add_to_zip("Student Three_3_assignsubmission_file/sums.ipynb", notebook(RIGHT))
     assert "only 1 of the 3" in again(status=2)
     assert all_files() == before
+    download(TWO)
 
     writing = Output.writing
     for last in ("grades.csv", "results.json", "summary.html", "export.json"):

@@ -1,8 +1,8 @@
 """The reports keep every attempt, so that no later download can turn a right mark into a wrong one."""
 
 import json
+import re
 import sys
-import zipfile
 from pathlib import Path
 
 import pytest
@@ -23,6 +23,7 @@ from tests.semester.lab_class import (
     pack,
     plan,
     points,
+    text_of,
     totals,
     week,
     write,
@@ -48,10 +49,10 @@ def again_on_moodle():
     return week("--gradebook", "lab-sheet.csv")
 
 
-def code_of(who, worth):
-    """Return the code that the front page gives an attempt."""
-    page = text_of("lab/index.html")
-    return re.search(rf"Student {who.upper()}\b.*?\b([a-z]{{6}})\b[^;]*?\b{worth} points", page)[1]
+def code_of(day):
+    """Return the code that the front page gives a's attempt of this day."""
+    students = text_of("lab/index.html").partition("Notes Attempt")[2]
+    return re.search(rf"\b([a-z]{{6}}) at 2026-11-{day:02}", students)[1]
 
 
 @pytest.mark.parametrize(
@@ -112,15 +113,29 @@ def test_new_answers_beside_an_old_worksheet_do_not_get_its_time():
     assert points() == 16
 
 
-def test_an_attempt_can_be_chosen_or_ignored_although_nothing_is_held():
-    blackboard(("a", 8, FULL), ("a", 9, HALF), B)
-    for question, worth in (("attempt", 20), ("ignore", 10)):
-        Path("lab/decisions.csv").unlink()
-        week()
-        assert points() == 10
-        add_row("lab", "a", question, code_of("a", worth))
-        week()
-        assert marks() == (20, 100)
+def test_an_old_zip_is_noticed_at_the_first_grading():
+    download_moodle_zip(("a", 9, HALF), B)
+    download_worksheet(("a", 12, FULL), B)
+    assert "the zip is older" in again_on_moodle() and marks() == (None, None)
+
+
+@pytest.mark.parametrize(("question", "day"), [("attempt", 7), ("ignore", 8)])
+def test_an_attempt_can_be_chosen_or_ignored_until_its_answers_come_again(question, day):
+    uploads = [("a", 7, FULL), ("a", 8, HALF)]
+    blackboard(*uploads, B)
+    assert points() == 10 and "worth 20 points" in text_of("lab/index.html")
+    add_row("lab", "a", question, code_of(day))
+    week()
+    assert marks() == (20, 100)
+    blackboard(*uploads, ("a", 10, HALF if question == "ignore" else WRONG), B)
+    assert marks() == (None, None)
+
+
+def test_choosing_an_attempt_does_not_hide_one_that_arrives_with_the_decision():
+    uploads = [("a", 7, HALF), ("a", 8, notebook("return n", "return n + n")), B]
+    blackboard(*uploads)
+    add_row("lab", "a", "attempt", code_of(7))
+    assert "new upload" in blackboard(*uploads, ("a", 10, FULL)) and points() is None
 
 
 def test_a_whole_download_can_be_ignored():
@@ -136,8 +151,8 @@ def test_a_whole_download_can_be_ignored():
 def test_a_last_attempt_without_points_waits_for_a_decision():
     moodle(("a", 8, FULL), B)
     moodle(("a", 9, WRONG), B)
-    assert asked("lab") == [("a@example.org", "attempt", "attempt")]
-    decide("lab", "attempt", code_of("a", 20))
+    assert asked("lab") == [("a", "attempt", "attempt")]
+    decide("lab", "attempt", code_of(8))
     again_on_moodle()
     assert points() == 20
 
@@ -173,12 +188,11 @@ def test_a_canvas_group_holds_those_who_may_be_in_it():
     assert totals() == {"a": 100, "b": 100, "c": None, "d": None}
 
 
-def test_a_notebook_by_e_mail_gets_its_time_from_a_decision_and_feedback_like_the_others():
+def test_a_notebook_by_e_mail_gets_its_time_from_a_decision_and_its_feedback_is_not_forgotten():
     write("mail/a.ipynb", FULL)
     download_worksheet(B, ("c", 9, HALF))
     download_moodle_zip(B, ("c", 9, HALF))
     week("mail", "--gradebook", "lab-sheet.csv")
     assert decide("lab", "time", "at 2026-11-11 12:00") == 1
     week("mail", "--gradebook", "lab-sheet.csv")
-    with zipfile.ZipFile("lab/moodle-feedback.zip") as sent:
-        assert points() == 18 and any("Student A" in name for name in sent.namelist())
+    assert points() == 18 and re.search(r"Student A: left out of the feedback zip.*yourself", text_of("lab/index.html"))

@@ -60,7 +60,9 @@ ROUTES = {
     "second attempt has answers but earns nothing": Route(HELD, [hand_in(FIRST, 10, 10), hand_in(SECOND, 0, 0)]),
     "second attempt broken": Route(HELD, [hand_in(FIRST, 10, 0), BROKEN_SECOND]),
     "second attempt broken, a bonus fills the first": Route(HELD, [hand_in(FIRST, 10, 9), BROKEN_SECOND], marked=BONUS),
-    "second attempt broken, the first is right": Route(21, [hand_in(FIRST, 10, 10), BROKEN_SECOND], marked=BONUS),
+    "second attempt broken, the first is right": Route(
+        21, [hand_in(FIRST, 10, 10), BROKEN_SECOND], "extra_points = 1\n", marked=BONUS
+    ),
     "last year's deadline": Route(
         HELD, [hand_in("a", 10, 10, handed_in="2026-10-16 12:00:00", nbgrader_folder="a")], LAST_YEAR
     ),

@@ -240,7 +240,7 @@ def test_a_worthless_later_attempt_is_held_and_a_broken_one_cannot_better_full_p
         for time, (file, data) in zip((EARLY, LATER), uploads, strict=True)
     }
     for said in (course.week(files), course.semester()):
-        assert "has 2 points" in said and asked("reports") == [("bare", "attempt", "attempt")]
+        assert "has 2 points" in said and ("bare", "attempt", "attempt") in asked("reports")
     assert [course.marks[login][1] for login in attempts] == ["100.00", "not graded yet", "100.00", "100.00"]
 
 

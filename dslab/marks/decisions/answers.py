@@ -18,11 +18,14 @@ from dslab.marks.text import visible
 
 RIGHT, IGNORE, EVERYBODY, ON_TIME = "right", "ignore", "everybody", "on time"
 FROM_EARLIER_EDITION = "converted"  # a fact of the rows that took the place of a `confirm` line
+OWNER = "for"  # the fact that says whose the others are
 _SHORT_NAME = re.compile(r"\((.+)\)$")
 # A doubt about these is settled for the amounts that were there.
 _ABOUT_AMOUNTS = ("too-high", "regraded", "twice", "whole", "lost", "edited")
+_AMOUNTS = ("files", "counts", "score", "written", "late", "changes")
 _FACTS_OF = {
-    TOTAL: ("files", "counts", "score", "written", "late", "changes", "holds"),
+    TOTAL: (*_AMOUNTS, "holds"),
+    IGNORE: ("uploads",),
     EXERCISE: ("files", "counts", "checks"),
     ATTEMPT: ("files",),
     RULE: (RULE, "notes"),
@@ -46,8 +49,14 @@ class Answer:
 
     @property
     def facts(self) -> Facts:
-        """Those on which it was made. A row that somebody has just added has none."""
+        """The facts on which the decision was made. A row that somebody has just added has none."""
         return from_text(self.row["facts"])
+
+    @property
+    def about(self) -> int:
+        """The student, for an answer that must have one."""
+        assert self.student is not None
+        return self.student
 
     @property
     def reason(self) -> str:
@@ -66,13 +75,18 @@ class Answer:
             return _FACTS_OF.get(self.kind, ())
         question = KINDS[self.reason].question
         if self.reason in _ABOUT_AMOUNTS:
-            return _FACTS_OF[TOTAL][:-1]
+            return _AMOUNTS
         if question == TIME:
             return "files", "counts", "late"
         return _FACTS_OF[RULE if question == RULE else EXERCISE]
 
+    @property
+    def is_about_rule(self) -> bool:
+        """Whether it calls a rule right, which concerns the whole class."""
+        return self.kind == RIGHT and KINDS[self.reason].question == RULE
+
     def error(self, text: str) -> GradebookError:
-        """To be raised."""
+        """Return an error that names the row."""
         return GradebookError(f"{self.row.where}: {text}")
 
     def points(self) -> float:
@@ -81,6 +95,8 @@ class Answer:
         if points is None or self.decision[0] in "+-−":
             shown = visible(self.row["decision"], 40)
             raise self.error(f'"{shown}" is not a number of points; write the points that count, without a sign')
+        if self.decision.isdecimal() and self.row["remark"].isdecimal():
+            raise self.error("the remark is a number, so a decimal comma may have split the points; write a full stop")
         return points
 
     def time(self) -> datetime | None:
@@ -99,7 +115,7 @@ class Answer:
 
 def student_in(cell: str, find: FindStudent) -> int | None:
     """Return the student in a cell such as "Anna Ek (aek)", if exactly one fits."""
-    found = (find(name) for name in (*_SHORT_NAME.findall(cell), cell))
+    found = (find(name) for name in (*_SHORT_NAME.findall(cell), cell) if name)
     return next((rows[0] for rows in found if len(rows) == 1), None)
 
 
@@ -129,12 +145,13 @@ def _answers(rows: Iterable[Row], find: FindStudent, notes: list[Doubt]) -> Iter
                 notes.append(Doubt("rule", (), detail))
             continue
         answer = Answer(row, _kind_of(row), student_in(row["student"], find))
-        is_for_class = key(row["student"]) in ("", EVERYBODY) and (
-            answer.kind == IGNORE or answer.bound_to[:1] == (RULE,)
-        )
+        is_for_class = key(row["student"]) in ("", EVERYBODY) and (answer.kind == IGNORE or answer.is_about_rule)
+        owner = student_in(answer.facts.get(OWNER, ""), find)
+        if answer.student is not None and owner not in (None, answer.student):
+            row.cells["facts"] = ""  # the row was copied from another student's, so it is a new decision
         if answer.student is not None or is_for_class:
             yield answer
-        elif row["facts"]:
+        elif row["facts"] and owner is None:
             detail = f"{row.where}: {visible(row['student'], 120)} is no longer in the class, so this is skipped."
             notes.append(Doubt("rule", (), detail))
         else:

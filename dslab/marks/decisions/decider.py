@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from dslab.marks.decisions.answers import FROM_EARLIER_EDITION, IGNORE, RIGHT, Answer, read_answers, student_in
+from dslab.marks.decisions.answers import FROM_EARLIER_EDITION, IGNORE, OWNER, RIGHT, Answer, read_answers, student_in
 from dslab.marks.decisions.facts import (
     NONE,
     Facts,
@@ -18,8 +18,11 @@ from dslab.marks.decisions.facts import (
     facts_of,
     listed,
     rule_facts,
+    team_of,
+    uploads_with,
 )
 from dslab.marks.decisions.grounds import Grounds, automatic_grounds
+from dslab.marks.decisions.refusals import check_code_to_ignore, check_usable
 from dslab.marks.decisions.sheet import Sheet
 from dslab.marks.gradebook_rows import Settled, settle
 from dslab.marks.holds.class_holds import raise_too_high
@@ -81,6 +84,9 @@ class Decider:
 
     def settle(self, results: Sequence[Entry], rules: Rules, excused: Collection[int]) -> Settled:
         """Return the class with the decisions about its attempts."""
+        for answer in self._of_kind(IGNORE):
+            if answer.facts.get("code") != answer.decision:  # the code has been corrected since
+                answer.row.cells["facts"] = ""
         settled = settle(results, self.roster, replace(rules, decided=self._decided()), excused)
         for kind in _ABOUT_ATTEMPTS:
             if new := [answer for answer in self._of_kind(kind) if not answer.facts]:
@@ -112,12 +118,24 @@ class Decider:
 
     def _bind_to_attempt(self, answer: Answer, settled: Settled) -> None:
         """Note the facts of a row that the lecturer has added."""
-        facts = {"code": answer.decision} if answer.student is None else facts_of(settled, answer.student)
-        if answer.kind in (TIME, EXERCISE):
-            facts = self._stored.get(answer.student or 0, {}).get("final", facts)
+        if answer.kind == IGNORE:
+            check_code_to_ignore(answer, settled)
+            facts = {"code": answer.decision, "uploads": uploads_with(settled, answer.decision)}
+            owner = {} if answer.student is None else self._owner(answer.student)
+            answer.row.cells["facts"] = as_text(owner | facts)
+            return
+        # The lecturer had the last final mark in mind, although a new file may arrive with the decision.
+        today = self._facts_of(settled, answer.about)
+        facts = today | self._stored.get(answer.about, {}).get("final", {})
+        if answer.kind == ATTEMPT and answer.decision not in facts["files"].split():
+            facts = today
         answer.row.cells["facts"] = as_text(facts)
-        if answer.kind == IGNORE and answer.decision not in (*settled.matching.codes.values(), *_downloads(settled)):
-            raise answer.error("no attempt or download has this code; copy one from the front page")
+
+    def _owner(self, row: int) -> Facts:
+        return {OWNER: self.roster.called(row)}
+
+    def _facts_of(self, marks: Marks, row: int) -> Facts:
+        return self._owner(row) | facts_of(marks, row)
 
     def _broken_for_good(self, settled: Settled) -> set[str]:
         rows = {row for row in self._converted(settled, "problem") if "problem" in settled.doubts.holding(row)}
@@ -135,7 +153,7 @@ class Decider:
 
     def note_facts(self, marks: Marks) -> None:
         """Note what the semester file's adjustments are about, before they are entered."""
-        self.facts = {row: facts_of(marks, row) for row in self.roster.students}
+        self.facts = {row: self._facts_of(marks, row) for row in self.roster.students}
         for kind in self.upgrade.confirmed.keys() - {"too-high"} if self.upgrade else ():
             marks.doubts.confirm(kind, self._converted(marks, kind))
 
@@ -151,9 +169,12 @@ class Decider:
         self.rule_doubts = [
             doubt for doubt in (*marks.doubts, *marks.doubts.spared) if KINDS[doubt.kind].question == RULE
         ]
-        self._check_usable(marks)
+        check_usable(self._of_kind(ATTEMPT, TIME, EXERCISE), marks)
         for answer in self._of_kind(ATTEMPT, EXERCISE):
-            lapses[answer.student or 0] += self._lapse_of(answer)
+            lapses[answer.about] += self._lapse_of(answer, self.facts[answer.about])
+        for answer in self._of_kind(IGNORE):
+            if answer.student is not None and isinstance(marks, Settled):
+                lapses[answer.student] += self._lapse_of_ignoring(answer, marks)
         for row, answer in self.totals.items():
             lapses[row] = self._enter_total(marks, row, answer)  # nothing before it matters any more
         for row in (row for row in lapses if lapses[row] and row not in marks.excused):
@@ -167,24 +188,20 @@ class Decider:
     def _grounds_of(self, marks: Marks, row: int) -> Grounds:
         hand_in: Mapping[str, Any] = marks.counted.get(row, {})
         grounds = Grounds(self._stored.get(row, {}), self.facts[row], hand_in)
-        if self.upgrade and (earlier := self.upgrade.exported.get(row, {}).get("grounds")):
+        exported = self.upgrade.exported.get(row, {}) if self.upgrade else {}
+        if earlier := exported.get("grounds"):
             grounds.take_over(earlier, automatic_grounds(hand_in), _has_only_earlier_files(marks, row))
+        elif "regraded" in exported.get("held", ()):  # the record has been deleted
+            grounds.forget()
         return grounds
 
-    def _check_usable(self, marks: Marks) -> None:
-        """Refuse a decision that would have no effect, since the lecturer would take the mark for settled."""
-        for answer in self._of_kind(ATTEMPT, TIME, EXERCISE):
-            if not isinstance(marks, Settled):
-                raise answer.error('work in a `table` has no hand-ins; write "total" under `question`')
-            files = answer.facts.get("files", "").split()
-            theirs = [marks.matching.codes[name] for name in marks.matching.claims.get(answer.student or 0, ())]
-            if answer.kind == ATTEMPT and answer.decision not in (*files, *theirs):
-                raise answer.error(f"the student has no attempt with this code; write one of {', '.join(theirs)}")
-            if answer.kind != ATTEMPT and answer.facts.get("counts", NONE) == NONE:
-                raise answer.error('no answers counted for this student; decide the "attempt" or the "total" instead')
+    def _lapse_of_ignoring(self, answer: Answer, settled: Settled) -> list[str]:
+        """A student may upload the same answers again, and mean it this time."""
+        uploads = uploads_with(settled, answer.decision)
+        return [] if uploads == "0" else self._lapse_of(answer, {"uploads": uploads})
 
-    def _lapse_of(self, answer: Answer) -> list[str]:
-        changed = differences(answer.facts, self.facts[answer.student or 0], answer.bound_to)
+    def _lapse_of(self, answer: Answer, now: Facts) -> list[str]:
+        changed = differences(answer.facts, now, answer.bound_to)
         decision = visible(f"{answer.row['question']}: {answer.row['decision']}", 120)
         return [f'since "{decision}" was decided, {changed}'] if changed else []
 
@@ -196,7 +213,7 @@ class Decider:
         kept = [replace(doubt, rows=(row,)) for doubt in marks.doubts if doubt.kind in unanswered and row in doubt.rows]
         marks.amend({row: [{"now": answer.points(), "remark": answer.row["remark"]}]})
         marks.doubts.extend(kept)
-        return self._lapse_of(answer)
+        return self._lapse_of(answer, self.facts[row])
 
     def _keep_earlier_bonuses(self, marks: Marks) -> None:
         """An earlier edition held only an amount above the maximum, and not a sum."""
@@ -214,8 +231,10 @@ class Decider:
         stale = []
         for answer in self._of_kind(RIGHT):
             rows = self._covered_by(answer, marks)
-            is_rule = KINDS[answer.reason].question == RULE
-            now = rule_facts(marks, answer.reason, self.rule_doubts) if is_rule else self.facts[answer.student or 0]
+            if answer.is_about_rule:
+                now = rule_facts(marks, answer.reason, self.rule_doubts)
+            else:
+                now = self.facts[answer.about]
             if changed := differences(answer.facts, now, answer.bound_to):
                 stale.append((answer, rows, changed))
             else:
@@ -238,18 +257,6 @@ class Decider:
         """Return by student what the next run needs to know about the adjustments."""
         stored = {row: grounds.to_store(isinstance(marks.mark(row), Final)) for row, grounds in self.grounds.items()}
         return {row: notes for row, notes in stored.items() if notes}
-
-
-def team_of(marks: Marks, row: int) -> list[int]:
-    """Return everybody who shares a student's hand-ins."""
-    if not isinstance(marks, Settled):
-        return [row]
-    theirs = marks.matching.claims.get(row, ())
-    return sorted({row, *(member for name in theirs for member in marks.matches[name].rows)})
-
-
-def _downloads(settled: Settled) -> Iterable[str]:
-    return settled.rules.attempts.downloads
 
 
 def _has_only_earlier_files(marks: Marks, row: int) -> bool:

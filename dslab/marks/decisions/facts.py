@@ -25,6 +25,7 @@ _NUMBERS = {
     "written": "the score for written answers",
     "late": "the number of days late",
     "changes": "the list of adjustments",
+    "uploads": "the number of uploads of those answers",
 }
 _FOLDERS = re.compile(r"\S*[/\\]")  # they depend on where a command is run
 
@@ -86,6 +87,21 @@ def facts_of(marks: Marks, row: int) -> Facts:
         "written": OPEN if is_open else points_text(total(check["points"] for check in written)),
         "late": points_text(hand_in.get("late", {}).get("days", 0)),
     }
+
+
+def uploads_with(settled: Settled, code: str) -> str:
+    """Return the fact "uploads": how often the answers with this code have been uploaded, as far as is known."""
+    matching = settled.matching
+    names = [name for name in matching.codes if matching.codes[name] == code]
+    return str(sum(matching.timeline.uploads.get(name) or 1 for name in names))
+
+
+def team_of(marks: Marks, row: int) -> list[int]:
+    """Return everybody who shares a student's hand-ins."""
+    if not isinstance(marks, Settled):
+        return [row]
+    theirs = marks.matching.claims.get(row, ())
+    return sorted({row, *(member for name in theirs for member in marks.matches[name].rows)})
 
 
 def _is_work(hand_in: Entry) -> bool:

@@ -29,7 +29,11 @@ class Grounds:
     def _when_made(self, label: str, stored: Mapping[str, Facts]) -> Facts:
         """A new adjustment answers the mark that the student saw last, although a new file may arrive with it."""
         now = self._now[label]
-        then = stored.get(label) or (now if "checks" in now else self._final) or now
+        reworded = [facts for other, facts in stored.items() if other not in self._now and _is_alike(other, label)]
+        if label in stored or reworded:
+            then = stored[label] if label in stored else reworded[0]
+        else:
+            then = now if "checks" in now else self._final or now
         if then.get("written") == OPEN and not label.startswith("new total"):  # a bonus may come before the marking
             return then | {"written": now["written"]}
         return {name: then[name] for name in now if name in then}
@@ -43,6 +47,10 @@ class Grounds:
             elif not is_same_file:
                 self._then[label] = self._then[label] | {"files": ""}
 
+    def forget(self) -> None:
+        """Let every adjustment lapse, because its facts are unknown."""
+        self._then = {label: {} for label in self._now}
+
     def lapsed(self) -> Iterator[str]:
         """Yield a sentence for each adjustment whose facts have changed."""
         for label, now in self._now.items():
@@ -53,6 +61,11 @@ class Grounds:
         """Return what the next run needs."""
         stored: dict[str, Any] = {"adjustments": self._then} if self._then else {}
         return stored | {"final": self._facts} if is_final else stored
+
+
+def _is_alike(label: str, other: str) -> bool:
+    """Tell whether two labels differ at most in their remarks."""
+    return label.partition(' ("')[0] == other.partition(' ("')[0]
 
 
 def _marks_with_labels(hand_in: Mapping[str, Any]) -> Iterator[tuple[str, Mapping[str, Any]]]:

@@ -6,8 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
 from dslab.marks.decisions.answers import EVERYBODY, FROM_EARLIER_EDITION, ON_TIME, RIGHT
-from dslab.marks.decisions.decider import Decider, team_of
-from dslab.marks.decisions.facts import NONE, Facts, Marks, as_text, rule_facts
+from dslab.marks.decisions.decider import Decider
+from dslab.marks.decisions.facts import NONE, Facts, Marks, as_text, rule_facts, team_of
 from dslab.marks.decisions.sheet import Row
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubt_kinds import ATTEMPT, EXERCISE, FLAGS, KINDS, RULE, TIME, TOTAL, Effect
@@ -146,6 +146,6 @@ class _Asker:
         cause = KINDS[kind].cause
         how = _HOW_TO_ANSWER.get(question, f"Write the points for {question}")
         if KINDS[kind].can_confirm:
-            how += f', or write "{RIGHT}" to keep the total of {standing}' if standing else f', or write "{RIGHT}"'
+            how += f', or write "{RIGHT}" to keep the {standing} points so far' if standing else f', or write "{RIGHT}"'
         # The instruction comes before the details, which may be cut.
         return " ".join([f"{cause[0].upper()}{cause[1:]}.", f"{how}.", *dict.fromkeys(filter(None, sentences))])

@@ -63,8 +63,9 @@ class Sheet:
         if not numbered:
             return list(COLUMNS), []
         width = max(len(cells) for _, cells in numbered)
-        written = [*map(key, numbered[0][1]), *[""] * width][:width]
-        headings = [name or f"column {place + 1}" for place, name in enumerate(written)]
+        _, first_row = numbered[0]
+        written = dict(enumerate(map(key, first_row)))
+        headings = [written.get(place) or f"column {place + 1}" for place in range(width)]
         if wrong := [name for name in _NEEDED if headings.count(name) != 1]:
             raise GradebookError(f'{self.path}: it needs exactly one column headed "{wrong[0]}"; restore its first row')
         rows = [
@@ -106,6 +107,12 @@ def sheet_in(reports: Path) -> Sheet:
     return Sheet(reports / FILE, reports / RECORD)
 
 
+def begin_record(reports: Path) -> None:
+    """Give a new folder of reports an empty record, so that its marks are not taken for an earlier edition's."""
+    if not (reports / "results.json").exists() and not (reports / RECORD).exists():
+        write_record(reports / RECORD, {})
+
+
 def write_record(path: Path, works: dict[str, Any]) -> None:
     """Write the record that goes with a sheet. Raises OSError."""
     make_folder(path.parent, private=True)
@@ -126,7 +133,8 @@ def _read_record(path: Path) -> dict[str, Any]:
 def _known_headings(rows: Rows) -> int:
     first = next(filter(any, rows), [])
     is_one_column = all(not any(row[2:]) for row in rows) and "," in "".join(first[:1])
-    return sum(key(cell) in COLUMNS for cell in first) + len(COLUMNS) * is_one_column
+    known = sum(key(cell) in COLUMNS for cell in first)
+    return known + len(COLUMNS) if is_one_column else known
 
 
 def _in_columns(rows: Rows) -> Rows:

@@ -147,6 +147,13 @@ KINDS: dict[str, Kind] = {
         question=TOTAL,
         can_confirm=True,
     ),
+    "new-team": Kind(
+        HOLD,
+        "It is not clear yet which team's hand-in is yours.",
+        "the class list has moved them to another team since this work was graded; give this work's own `teams`",
+        question=TOTAL,
+        can_confirm=True,
+    ),
     "paper": Kind(
         HOLD,
         "None of your answers have been entered yet.",

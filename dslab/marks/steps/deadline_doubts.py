@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 
@@ -21,7 +21,7 @@ SMALLEST_CLASS = 5  # among fewer hand-ins, it says little that more than half a
 _YEAR = timedelta(days=365)
 
 
-def deadline_doubts(deadline: Deadline, lateness: Lateness) -> Iterator[TableDoubt]:
+def deadline_doubts(deadline: Deadline, lateness: Lateness, replaced: Collection[str]) -> Iterator[TableDoubt]:
     """Yield why the deadline or the penalty looks mistyped, each time with the hand-ins that may lose other points."""
     times = {name: lateness.times[name] for name in lateness.days if name in lateness.times}
     late = tuple(name for name, days in lateness.days.items() if days)
@@ -34,7 +34,7 @@ def deadline_doubts(deadline: Deadline, lateness: Lateness) -> Iterator[TableDou
         seconds = deadline.zone.timestamp(deadline.due) - deadline.zone.timestamp(earliest)
         yield TableDoubt("deadline", late_if_earlier(timedelta(seconds=seconds)), sentence)
     check = f"check whether `due` ({deadline.due:%Y-%m-%d %H:%M}) is correct."
-    days = [lateness.days[name] for name in times]
+    days = [lateness.days[name] for name in times if name not in replaced]
     if _are_most_over(0, days) or max(days, default=0) > FAR_DAYS:
         longest = "1 day" if max(days) == 1 else f"{max(days)} days"
         detail = f"{sum(map(bool, days))} of {len(days)} hand-ins are late, by up to {longest}; {check}"

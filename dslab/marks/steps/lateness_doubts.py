@@ -30,13 +30,14 @@ def raise_lateness_doubts(
 ) -> None:
     """Raise the doubts about lateness. `counted` has the hand-in of each student who is not excused."""
     at_stake = _at_stake(hand_ins, counted, matching, rules)
+    replaced = {name for name, hand_in in hand_ins.items() if "replaced_by" in hand_in}
     if deadline := rules.deadline:
         doubts = [
             *_extension_doubts(lateness, deadline, matching),
             *_stale_times(hand_ins, lateness, deadline, matching, rules),
             *_missing_times(hand_ins, lateness, at_stake, matching),
             *_marked_late(lateness, at_stake),
-            *deadline_doubts(deadline, lateness),
+            *deadline_doubts(deadline, lateness, replaced),
             *_unread_extensions(hand_ins, deadline, matching),
         ]
         log.doubts.extend(zone_doubt(deadline, lateness, at_stake, matching, rules))
@@ -96,7 +97,8 @@ def _stale_times(
     hand_ins: Mapping[str, Entry], lateness: Lateness, deadline: Deadline, matching: Matching, rules: Rules
 ) -> Iterator[TableDoubt]:
     """A file that is no kept attempt has only its latest time, and one of the two may be out of date."""
-    for name in sorted((hand_ins.keys() & lateness.measured) - {*matching.timeline.times, *lateness.decided}):
+    kept = {attempt.name for attempt in rules.attempts.attempts}
+    for name in sorted((hand_ins.keys() & lateness.measured) - {*kept, *matching.timeline.times, *lateness.decided}):
         hand_in, time, called = hand_ins[name], lateness.measured[name], matching.called(name)
         if not matching.origins[name].time and rules.history.has_old_time(hand_in, time):
             detail = (
@@ -131,7 +133,9 @@ def _missing_times(
     if not unknown:
         return
     todo = "if you use Moodle, pass the grading worksheet as the gradebook"
-    if matching.roster.participants:
+    if not any(matching.origins[name].platform for name in unknown):
+        todo = "it did not come from the platform"
+    elif matching.roster.participants:
         todo = (
             "the worksheet has no readable time for it, so download the worksheet again and do not save it from a "
             "spreadsheet program"

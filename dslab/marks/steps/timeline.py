@@ -33,11 +33,13 @@ class Timeline:
     Attributes:
         order: by hand-in, a number that grows with its last upload. It compares only one student's hand-ins.
         times: by hand-in from Moodle, its first upload, or None if that is unknown.
+        uploads: by hand-in from Moodle, how many times the worksheets have listed beside it.
         listed: as in `History`, with the times in today's worksheet.
     """
 
     order: dict[str, float] = field(default_factory=dict)
     times: dict[str, datetime | None] = field(default_factory=dict)
+    uploads: dict[str, int] = field(default_factory=dict)
     listed: Listed = field(default_factory=dict)
     doubts: list[Doubt] = field(default_factory=list)
 
@@ -61,6 +63,7 @@ class TimelineMaker:
         self._downloads = {attempt.name: attempt.downloads for attempt in rules.attempts.attempts}
         self._zone = rules.deadline.zone if rules.deadline else CourseZone()
         self._timeline = Timeline()
+        self._first_listed = math.inf
 
     def make(self, sources: Mapping[str, Origin], matches: Mapping[str, Match], roster: Roster) -> Timeline:
         """Return the timeline."""
@@ -69,6 +72,7 @@ class TimelineMaker:
             by_student[origin.platform, origin.student].append(name)
             self._timeline.order[name] = origin.time.timestamp() if origin.time else 0
         listed = roster.times() if self._downloads else {}
+        self._first_listed = min(map(self._zone.timestamp, listed.values()), default=math.inf)
         for (platform, student), names in by_student.items():
             if platform == "canvas":
                 self._order_by_number(names, sources)
@@ -114,6 +118,7 @@ class TimelineMaker:
             max(uploads, key=lambda upload: (upload.is_current, upload.saved)).times.add(time)
         seen = {upload.key: sorted(time.isoformat(" ") for time in upload.times) for upload in uploads}
         self._timeline.listed[student] = stored | seen
+        self._timeline.uploads |= {name: len(upload.times) for upload in uploads for name in upload.names}
         return [upload for upload in uploads if not all(name in self._ignored for name in upload.names)]
 
     def _settle_times(self, uploads: Sequence[_Upload], rows: Sequence[int], student: str) -> None:
@@ -143,10 +148,12 @@ class TimelineMaker:
                 self._timeline.times[name] = min(known, default=None)
 
     def _drop_false_times(self, uploads: Sequence[_Upload]) -> None:
-        """A time that is in question cannot be later than the zip, and goes to the upload that has no other."""
+        """A time cannot be later than the zip, and one that is seen twice goes to the upload that has no other."""
         seen = Counter(time for upload in uploads for time in upload.times)
         for upload in (upload for upload in uploads if upload.saved > -math.inf):
             in_question = [time for time in upload.times if seen[time] > 1 or time > min(upload.times)]
+            if upload.saved >= self._first_listed:  # otherwise, the zip's own date is hard to believe
+                in_question = list(upload.times)
             upload.times -= {time for time in in_question if self._zone.timestamp(time) > upload.saved}
         seen = Counter(time for upload in uploads for time in upload.times)
         with_own = [upload for upload in uploads if any(seen[time] == 1 for time in upload.times)]

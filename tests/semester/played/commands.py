@@ -38,7 +38,7 @@ def run_answers(assignment, answers, **_):
         try:
             exec(answers.get(cell.exercise, "") if cell.role == "answer" else cell.text, names)
             outcomes[cell.id], feedback[cell.id] = Outcome("passed"), {"checked": True}
-        except (AssertionError, NameError) as error:
+        except (AssertionError, NameError, NotImplementedError) as error:
             outcomes[cell.id] = Outcome("error", type(error).__name__)
     return Ran(outcomes, feedback, {}, "")
 

@@ -4,6 +4,7 @@ import json
 from fractions import Fraction
 
 from tests.places import INPUTS
+from tests.semester.deciding import decide
 from tests.semester.whole import oracle, story
 from tests.semester.whole.platforms import ZONE, read_table, write_table
 
@@ -58,7 +59,7 @@ def join(dslab, home, platform, tasks, way):
     write_table(home / "class.csv", platform.gradebook(), "utf-8-sig")
     zone = {"time_zone": ZONE.key} if platform.name == "folders" else {}  # only nbgrader's stamps are in UTC
     text = table("", **zone, **{"class": "class.csv", "column": "Module", "pass": story.PASS})
-    text += "confirm.canvas-late = true\n" if platform.name == "canvas" else ""
+    text += "canvas_late_is_one_day = true\n" if platform.name == "canvas" else ""
     text += table("[scale]", **story.SCALE)
     text += table("[[group]]", name="Sheets", weight=story.WEIGHTS["Sheets"], best=story.BEST_SHEETS)
     for work, task in tasks.items():
@@ -72,8 +73,6 @@ def join(dslab, home, platform, tasks, way):
         if work == "Project" and platform.name != "moodle":
             write_table(home / "teams.csv", [["student", "team"], *([one.login, one.team] for one in story.CLASS)])
             keys["teams"] = "teams.csv"
-        if work == "Project":  # the Wrens' code does not compile, and old reports have no rubric for them
-            keys |= {"confirm.problem": True, "confirm.unjudged": True}
         if work == "Final":
             keys["minimum"] = story.MINIMUM_IN_FINAL
         text += table("[[work]]", name=work, reports=f"reports/{work}", **keys)
@@ -87,6 +86,9 @@ def join(dslab, home, platform, tasks, way):
                   reason="The code does not compile, so only the rubric counts.")
     (home / "semester.toml").write_text(text, "utf-8")
     dslab("semester", home / "semester.toml", "--out", home / "marks")
+    # The Wrens' code does not compile, and old reports have no rubric for them.
+    while sum(decide(home / "reports" / "Project", reason) for reason in ("problem", "unjudged")):
+        dslab("semester", home / "semester.toml", "--out", home / "marks")
 
 
 def check(home, platform, tasks):
