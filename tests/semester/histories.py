@@ -69,7 +69,8 @@ def _has_ceiling():
 
 def upload(history, random):
     day = history.uploads[-1][0] + 1 if history.uploads else random.randint(8, 12)
-    history.uploads.append((day, random.choice(list(ANSWERS))))
+    answers = [*ANSWERS, *[lab.HALF] * 3]  # only these can be reviewed
+    history.uploads.append((day, random.choice(answers)))
 
 
 def extend(history, random):
