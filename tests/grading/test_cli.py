@@ -56,7 +56,7 @@ def test_the_results_name_whom_grading_has_not_got_to(course, monkeypatch):
     assert grade(course.folder / "class", "--assignment", course.assignment_path, "--allow-reduced",
                  "--out", course.folder / "out") == 1
     results = json.loads((course.folder / "out/results.json").read_text("utf-8"))
-    assert (results["hand_ins"], results["waiting"]) == ([], [{"name": "anna"}])
+    assert (results["hand_ins"], [one["name"] for one in results["waiting"]]) == ([], ["anna"])
 
 
 @pytest.mark.slow
