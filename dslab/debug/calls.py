@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Callable
 from contextlib import suppress
@@ -12,9 +13,10 @@ from dslab.check.exercises.pointer import AnotherCallError, Pointer, Quotation, 
 from dslab.sim.frames import brief, is_own_frame, own_stack, source_line, values_in
 
 from .memory import has_memory
-from .suspects import OPERATION
 
 MOST_EVENTS = 20_000  # of a traced call; a count, unlike a time, is the same on every machine
+MOST_LINES = 4  # that are quoted of one call
+_TARGETS = re.compile(r"^(?:([\w, ]+)=(?!=)|for ([\w, ()]+) in )")
 STOPPED = "Your code stopped here."
 
 
@@ -32,29 +34,34 @@ def point_at_exception(error: BaseException | None, exercise: str) -> Pointer | 
         if (place := place_of(frame.f_code.co_filename, exercise)) is not None:
             code = source_line(frame, number)
             # A timeout comes at any moment, so only the values that never change would be the same next time.
-            values = values_in(frame, code) if not loop else loop.unchanged if frame is loop.frame else ()
+            values = _read_by(frame, code) if not loop else loop.unchanged if frame is loop.frame else ()
             lines.setdefault((place, number), Quotation(place, number, code, tuple(values)))
     reason = "This loop never ends." if loop else STOPPED
-    return Pointer(tuple(lines.values())[:3], reason, is_guess=False) if lines else None
+    return Pointer(tuple(lines.values())[:3], reason, is_finding=True) if lines else None
 
 
 def point_at_call(call: Callable[[], object], exercise: str) -> Pointer | None:
-    """Repeats the wrong call, and returns lines that ran, unless it may not be the same call a second time.
+    """Repeats the wrong call, and returns the last lines that ran. It marks none of them."""
+    ran = lines_of_call(call, exercise)
+    which = "These lines" if len(ran) <= MOST_LINES else "These are the last lines that"
+    reason = "This line ran in the call." if len(ran) == 1 else f"{which} ran in the call."
+    return Pointer(tuple(ran[-MOST_LINES:]), reason) if ran else None
 
-    Late lines with many operations are the likeliest.
-    """
+
+def lines_of_call(call: Callable[[], object], exercise: str) -> list[Quotation]:
+    """Repeat a call and return the lines that ran, or nothing if it may not be the same call a second time."""
     if has_memory(exercise, [call, *getattr(call, "args", ())]):
-        return None
+        return []
     try:
-        ran = _trace(call, exercise)
+        return _trace(call, exercise)
     except AnotherCallError:
-        return None
-    weights = {
-        line: (1.5 + len(OPERATION.findall(line.code.partition("#")[0]))) * 0.9**distance
-        for distance, line in enumerate(reversed(ran))
-    }
-    likeliest = sorted(weights, key=lambda line: -weights[line])[:3]
-    return Pointer(tuple(likeliest), "The values are from one call.", is_guess=len(ran) > 1) if likeliest else None
+        return []
+
+
+def _read_by(frame: FrameType, code: str) -> list[str]:
+    """Return the values that a line reads. A name that it only assigns still has its old value."""
+    values = values_in(frame, _TARGETS.sub("", code))
+    return [value for value in values if " = <" not in value]  # an object without a readable form
 
 
 def _trace(call: Callable[[], object], exercise: str) -> list[Quotation]:
@@ -73,7 +80,7 @@ def _trace(call: Callable[[], object], exercise: str) -> list[Quotation]:
         key, code = (place, frame.f_lineno), source_line(frame, frame.f_lineno)
         if event == "line" and code:
             lines.pop(key, None)
-            lines[key] = Quotation(*key, code, tuple(values_in(frame, code)))
+            lines[key] = Quotation(*key, code, tuple(_read_by(frame, code)))
         elif event == "return" and code.startswith("return ") and key in lines:
             lines[key] = Quotation(*key, code, (*lines[key].values, f"returns {brief(result)}"))
         return on_event

@@ -48,7 +48,7 @@ def find_slip(exercise: str, answers: list[Any], replay: Callable[[], object]) -
                 code = linecache.getline(file, line).strip()
                 values = values_in(frame, code) if is_same_replay else ()
                 quoted = Quotation(place_of(file, exercise) or "", line, code, tuple(values))
-                raise _Ended(Pointer((quoted,), reason, is_guess=False))
+                raise _Ended(Pointer((quoted,), reason, is_finding=True))
         return trace if slips.get(file) else None
 
     previous = sys.gettrace()

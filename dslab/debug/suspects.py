@@ -1,8 +1,7 @@
 """Suggests where to look first in a failed run: an event, and up to three of the student's functions.
 
 Each kind of evidence spreads its weight over some statements, and the functions that collect most are named.
-`python -m tests.builds.fault_ranks` measures how often the faulty one is among them,
-and `tests/benchmarks/pointing.py` how often the quoted lines are right.
+`python -m tests.builds.fault_ranks` measures how often the faulty one is among them.
 """
 
 from __future__ import annotations
@@ -50,7 +49,6 @@ MOST_EVENTS = 100_000       # that a hint waits for, if an answer spins
 WINDOW = 4_000              # events that it traces, since a storm only repeats itself
 DECAY, CLOSE, NEGLIGIBLE = 0.4, 0.02, 0.0001        # of a step's relevance, which is 1 at the first symptom
 CONTRAST = 1.4      # so that many remote lines do not outweigh a close one
-NEIGHBOUR = 0.8     # the part of a line's weight that counts for the lines beside it
 PASSED = 0.1        # for a line in the cell of an earlier exercise
 WEIGHTS = {
     "slice": 1.5,       # the statements on which a symptom depends
@@ -147,14 +145,10 @@ def hint_in(recording: Recording, *, event: int | None = None, stalled: bool = F
     scores = _scores(_evidence(recording, symptoms, odd), _priors(own, earlier))
     sentences = [symptom.sentence for symptom in symptoms if symptom.sentence]
     first = recording.trace.events[symptoms[0].event]
-    quoted = _likeliest({step: score for step, score in scores.items() if places[step.file] is not None})
-    lines = set(map(_line, quoted))
-    reasons = sentences[:1] + [anomaly.sentence for anomaly in odd if lines.intersection(map(_line, anomaly.steps))]
-    if event is not None:       # the run may go on after the violation
-        earlier_steps = {_line(step): step for step in own if step.event <= event}
-        quoted = [step if step.event <= event else earlier_steps.get(_line(step), step) for step in quoted]
-    pointer = point_at(recording, quoted, first.id, reasons, exercise) if quoted else None
-    if pointer and event is not None:
+    quotable = [step for step in own if places[step.file] is not None]
+    is_on_card = divergence is not None and first.id == divergence.event
+    pointer = point_at(recording, quotable, first.id, None if is_on_card else sentences[:1], exercise)
+    if pointer and event is not None and not is_on_card:
         pointer = replace(pointer, reason=" ".join([pointer.reason, *_sender(recording, event, places)]))
     sentences += [anomaly.sentence for anomaly in odd]
     return Hint(first.id, first.time_us / 1000, tuple(sentences), _ranked(scores), pointer)
@@ -304,28 +298,6 @@ def _scores(evidence: Iterable[tuple[str, Relevance]], priors: dict[tuple[str, i
         for step, score in scores.items():
             totals[step] += WEIGHTS[kind] * score / sum(scores.values())
     return totals
-
-
-def _likeliest(scores: Relevance) -> list[Step]:
-    """Returns the best execution of each of the lines to quote.
-
-    A line gains from its function and its neighbours, because a wrong condition or a missing line shows beside it.
-    """
-    by_line: dict[tuple[str, int], float] = defaultdict(float)
-    by_function: dict[str, float] = defaultdict(float)
-    for step, score in scores.items():
-        by_line[_line(step)] += score
-        by_function[step.function] += score
-    best = {_line(step): step for step in sorted(scores, key=scores.__getitem__)}
-    weights = {line: (by_line[line] * by_function[step.function]) ** 0.5 for line, step in best.items()}
-    chosen: list[Step] = []
-    while best and len(chosen) < MOST_LINES:
-        file, line = max(best, key=lambda place: weights[place] + NEIGHBOUR * sum(
-            weights.get((place[0], place[1] + offset), 0) for offset in (-1, 1)))
-        chosen.append(best.pop((file, line)))
-        for offset in (-1, 0, 1):       # the next quotation should show something else
-            weights[file, line + offset] = weights.get((file, line + offset), 0) * (1 - NEIGHBOUR) * abs(offset)
-    return chosen
 
 
 def _ranked(scores: Relevance) -> tuple[Suspect, ...]:

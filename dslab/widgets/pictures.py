@@ -54,6 +54,12 @@ def default_picture(spec: dict[str, Any], system: System, run: Run, is_counterex
     return LANES if _suits_lanes(spec, system, run, is_counterexample) else present
 
 
+def has_lanes_in_lesson(system: System) -> bool:
+    """Whether a short run of this system opens as lanes even if nothing goes wrong in it."""
+    declared = {staging_of(cls).picture for cls in system.classes.values()}
+    return LANES in declared or all(is_undeclared(system.classes[server]) for server in system.servers)
+
+
 def is_short(run: Run) -> bool:
     """Whether the whole run is worth drawing as lanes, whatever its protocol."""
     return len(run.reading.messages) <= SHORT_RUN and not run.long

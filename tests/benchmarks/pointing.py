@@ -1,13 +1,11 @@
-"""Measures whether the message of a failed check points at the faulty line.
+"""Measures whether the line that a failed check marks is the faulty one.
 
     python tests/benchmarks/pointing.py [--seed 1] [--each 3]     seeded one-line mutants of the model answers
     python tests/benchmarks/pointing.py --mistakes FILE           hand-made mistakes, such as tests/inputs/mistakes.py
 
 It runs the notebook's own cells in IPython, on Linux or macOS, and reads only what IPython prints.
-A line is named by "line 7", "lines 7, 8 and 9", or a quotation such as "  7 | code", and "near" means within one line.
-Quotations are in the order of the source, so the one that is marked with ">" counts as the first line named.
-Chance draws from the statements in the answer's functions, and always names a line.
-"words" is the median number of words before the first near line, among the messages that have one ("any").
+It counts the failures that mark the faulty line, an innocent line, or no line. A line that raised an exception is
+always marked, although the fault may lie before it, so those failures have a row of their own.
 """
 
 import argparse
@@ -15,7 +13,6 @@ import ast
 import contextlib
 import io
 import json
-import math
 import os
 import random
 import re
@@ -28,7 +25,7 @@ import warnings
 from collections import Counter
 from functools import partial
 from pathlib import Path
-from statistics import mean, median
+from statistics import median
 
 from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
@@ -50,8 +47,8 @@ KINDS = FUNCTION, RULE, NODE, STEP, BUILD = (
     "whole build",
 )
 HEADING = "# ---- exercise: {} (write your answer in this cell) ----\n"
-NAMED = re.compile(r"(?:`?([\w.]+)`?, )?\b[Ll]ines?\s+(\d+(?:(?:,\s+|\s+and\s+)\d+)*)|(?m:^[ >]*(\d+) [|│] ?(.*))")
-RAISES = re.compile(r"(stops\s+with|raises)\s+\w+Error")
+MARKED = re.compile(r"(?m)^> *(\d+) \| .*?(    \(in .*\))?$")
+RAISES = re.compile(r"Your code stopped here|This loop never ends")
 VERDICT_SECONDS, EXERCISE_SECONDS = 30, 200
 
 
@@ -208,77 +205,39 @@ def try_answers(shell, exercise, answers, wanted):
     return rows
 
 
-def named_lines(said, text):
-    """Yields each named line after the number of words before it. A line of another cell is negative."""
-    lines = text.split("\n")
-    spans = [
-        (node.name, range(node.lineno, node.end_lineno + 1))
-        for node in ast.walk(ast.parse(text))
-        if isinstance(node, ast.FunctionDef)
-    ]
-    for found in NAMED.finditer(said):
-        function, listed, number, quoted = found.groups()
-        for line in map(int, re.findall(r"\d+", listed or number)):
-            is_here = 0 < line <= len(lines)
-            if is_here and number:
-                is_here = quoted.strip().startswith(lines[line - 1].strip()[:12])
-            elif is_here and function and ("`" in found[0] or "_" in function):
-                is_here = any(function.split(".")[-1] == name and line in span for name, span in spans)
-            yield len(said[: found.start()].split()), line if is_here else -9 - line
+def outcome_of(row):
+    """Returns which line a message marks."""
+    if not (marked := MARKED.search(row["said"])):
+        return "none"
+    is_in_answer = not marked[2]
+    return "faulty" if is_in_answer and int(marked[1]) == row["line"] else "innocent"
 
 
-def score(row):
-    """Returns what one message achieves, and what chance would."""
-    places = list(named_lines(row["said"], row["text"]))
-    marked = named_lines("\n".join(re.findall(r"(?m)^> *\d+ \|.*", row["said"])), row["text"])
-    lines, fault = list(dict.fromkeys(line for _, line in [*marked, *places])), row["line"]
-    pool = {
-        node.lineno
-        for node in nodes_in_functions(row["text"])
-        if isinstance(node, ast.stmt)
-        and not isinstance(node, ast.FunctionDef)
-        and not (isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant))
-    }
-    size, near = len(pool), sum(abs(line - fault) <= 1 for line in pool)
-    words = next((words for words, line in places if abs(line - fault) <= 1), None)
-    return {
-        "first exact": lines[:1] == [fault],
-        "first exact by chance": (fault in pool) / size,
-        "first near": any(abs(line - fault) <= 1 for line in lines[:1]),
-        "first near by chance": near / size,
-        "three near": any(abs(line - fault) <= 1 for line in lines[:3]),
-        "three near by chance": 1 - math.comb(size - near, min(3, size)) / math.comb(size, min(3, size)),
-        "any": words is not None,
-        "no line": not lines,
-        "words": words,
-        "lines": len(lines),
-        "cpu": row["cpu"],
-    }
+def is_long_function(row):
+    """Tells whether the answer is a plain function with at least three statements."""
+    statements = [node for node in nodes_in_functions(row["text"]) if isinstance(node, ast.stmt)]
+    own = [node for node in statements if not isinstance(node, ast.FunctionDef) and not is_docstring(node)]
+    return row["kind"] in (FUNCTION, RULE) and len({node.lineno for node in own}) >= 3
+
+
+def is_docstring(node):
+    return isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
 
 
 def summarise(rows):
     failing = [row for row in rows if row["outcome"] == "fails" and row["line"]]
-    groups = {kind: [row for row in failing if row["kind"] == kind] for kind in KINDS}
-    groups |= {
-        "ALL": failing,
-        " a line deleted": [row for row in failing if row["deleted"]],
-        " no exception": [row for row in failing if not RAISES.search(row["said"])],
-    }
-    print(
-        f"{'(chance)':19}   n  first exact   first near   three near   any  no line  words  lines  CPU s: median, most"
-    )
+    raising = [row for row in failing if RAISES.search(row["said"])]
+    others = [row for row in failing if row not in raising]
+    groups = {kind: [row for row in others if row["kind"] == kind] for kind in KINDS}
+    groups |= {"ALL": others, " functions, 3+ lines": list(filter(is_long_function, others)), "exceptions": raising}
+    print(f"{'':21}   n  faulty  innocent  no line  CPU s: median, most")
     for name, group in groups.items():
-        if scores := list(map(score, group)):
-            share = {key: f"{mean(each[key] for each in scores):4.0%}" for key in scores[0] if key != "words"}
-            hits = [
-                f"{share[key]} ({share[f'{key} by chance']})" for key in ("first exact", "first near", "three near")
-            ]
-            words = median([each["words"] for each in scores if each["any"]] or [math.nan])
-            lines, cpu = median(each["lines"] for each in scores), [each["cpu"] for each in scores]
-            print(
-                f"{name:19}{len(group):4}  {'  '.join(hits)} {share['any']}     {share['no line']}  "
-                f"{words:5.0f}  {lines:5.0f}  {median(cpu):6.1f} {max(cpu):5.1f}"
-            )
+        if group:
+            counts, cpu = Counter(map(outcome_of, group)), [row["cpu"] for row in group]
+            shares = "     ".join(f"{counts[outcome] / len(group):5.0%}" for outcome in ("faulty", "innocent", "none"))
+            print(f"{name:21}{len(group):4}   {shares}  {median(cpu):12.1f} {max(cpu):5.1f}")
+    for row in (row for row in others if outcome_of(row) == "innocent"):
+        print(f"innocent: {row['exercise']}, line {MARKED.search(row['said'])[1]} for {row['line']}, {row['change']}")
     print("not counted:", dict(Counter(row["outcome"] for row in rows if row not in failing)))
 
 

@@ -27,6 +27,11 @@ VOTE = """def grant_vote(server, candidate, request):
     server.voted_for = candidate
     server.reset_election_timer()
     return True"""
+COMMIT = """def new_commit_index(server):
+    for index in range(server.last_index, server.commit_index, -1):
+        if 1 + sum(match >= index for match in server.match_index.values()) >= server.quorum:
+            return index
+    return server.commit_index"""
 BY_NUMBER = """from dslab.protocols import lost_requests
 from dslab.protocols.lost_requests import Reply
 class RememberingServer(lost_requests.Server):
@@ -40,7 +45,8 @@ class RememberingServer(lost_requests.Server):
 WRONG = {
     "start-echo": ("00-start-here", "def echo_back(command):\n    return 'hello'", "replied with"),
     "remember-replies": ("01-introduction", BY_NUMBER, "c2"),
-    "raft-vote": ("02-consensus", VOTE, "This run is a different case from the call above."),
+    "raft-vote": ("02-consensus", VOTE, "for its vote, and your function returns False"),
+    "raft-commit": ("02-consensus", COMMIT, "asks what it can commit"),
     "paxos-value": ("02-consensus", "def value_to_propose(promises, wish):\n    return promises.values()", "stops"),
     "byzantine-quorum": ("02-consensus", "def quorum(n, f):\n    return (n + f) / 2 + 1", "The run stops"),
 }
@@ -66,7 +72,7 @@ def expect_in_code(page: Page, lab, code: str) -> None:
 
 @pytest.mark.own_page
 @pytest.mark.parametrize("exercise", WRONG)
-def test_it_shows_one_sentence_and_a_line_which_leads_to_the_code(page: Page, monkeypatch, exercise: str):
+def test_it_shows_one_sentence_and_a_marked_line_which_leads_to_the_code(page: Page, monkeypatch, exercise: str):
     failed, lab = fail(monkeypatch, exercise), failed_lab()
     page.set_viewport_size({"width": 935, "height": 650})
     show(page, lab, above=failure_card(failed))
@@ -78,6 +84,9 @@ def test_it_shows_one_sentence_and_a_line_which_leads_to_the_code(page: Page, mo
     assert len(re.findall(r"\w+Error|whole number", page.inner_text("main"))) <= 1
 
     line = page.locator("[data-control=own-line]")
+    if not (failed.pointer and failed.pointer.is_finding):
+        expect(line).to_have_count(0)
+        return
     code = line.locator("code").inner_text()
     assert code in WRONG[exercise][1]
     line.click()
@@ -89,6 +98,22 @@ def test_it_shows_one_sentence_and_a_line_which_leads_to_the_code(page: Page, mo
     assert page.inner_text(".dslab-lab").count("Error:") <= 1  # beside the line that raised it
     details.click()
     expect(page.locator(".ds-side")).to_be_hidden()
+
+
+@pytest.mark.own_page
+def test_a_saved_page_plays_from_the_wrong_decision_to_its_harm_and_then_again(page: Page, monkeypatch, tmp_path):
+    failed = fail(monkeypatch, "raft-commit")
+    failed_lab().export_html(path := tmp_path / "run.html")
+    page.goto(path.as_uri())
+    sentences = page.locator(".ds-chips")
+    expect(sentences).to_contain_text("asks what it can commit, and your function returns 1")
+    play = page.locator(".ds-play")
+    play.click()
+    expect(sentences).to_contain_text(failed.moment.link, timeout=30_000)
+    expect(sentences).to_contain_text("lacks entry 1")
+    expect(play).to_have_accessible_name(re.compile("^(Play|Replay)"), timeout=30_000)
+    play.click()
+    expect(sentences).not_to_contain_text(failed.moment.link)
 
 
 def test_a_saved_page_does_not_give_the_line_away(monkeypatch, tmp_path):

@@ -37,19 +37,19 @@ def test_clicks_lead_to_the_faulty_line_and_its_repair_passes(page: Page, lab_ur
         output.get_by_role("button", name="Try again with my code").click()
 
     result = output.get_by_label("Result of trying again")
-    try_again(WRONG.replace(FAULT, "0 for"))
-    expect(result).to_contain_text("The scenario now passes.")
-    expect(result).to_contain_text("commit_index")
-    expect(output.locator("[data-tab=code]")).to_have_count(2)
-    expect(code).to_contain_text(FAULT)
-
     page.evaluate(SAVE, WRONG.replace("=70", "=50"))
     try_again("from my_raft import MyRaft")
     expect(result).to_contain_text("The scenario still fails.")
-    page.evaluate(SAVE, WRONG.replace(FAULT, "0 for"))
-    output.get_by_role("button", name="Try again with my code").click()
-    expect(result).to_contain_text("The scenario now passes.")
+    expect(output.locator("[data-tab=code]")).to_have_count(2)
+    expect(code).to_contain_text(FAULT)
 
     try_again("class MyRaft(")
     expect(output).to_contain_text("SyntaxError")
     expect(result).to_have_count(0)
+
+    page.evaluate(SAVE, WRONG.replace(FAULT, "0 for"))
+    try_again("from my_raft import MyRaft")
+    expect(result).to_contain_text("The scenario now passes.")
+    expect(result).to_contain_text("commit_index")
+    expect(output.locator(".dslab-lab:visible")).to_have_count(1)
+    expect(output.locator(".ds-failure:visible, .dc-cross:visible")).to_have_count(0)

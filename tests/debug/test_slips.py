@@ -72,7 +72,7 @@ def test_a_parameter_called_method_is_not_taken_for_one():
 def test_a_slip_is_named_with_its_line(code, calls, words):
     pointer = pointer_for(code, *calls)
     (quoted,) = pointer.lines
-    assert words in pointer.reason and not pointer.is_guess
+    assert words in pointer.reason and pointer.is_finding
     assert "# <-" in quoted.code and (HEADING + code).split("\n")[quoted.number - 1].strip() == quoted.code
 
 
@@ -97,7 +97,7 @@ HARMLESS = [
 @pytest.mark.parametrize(("code", "given"), HARMLESS)
 def test_a_harmless_slip_leaves_the_pointer_to_other_evidence(code, given):
     pointer = pointer_for(code, (given, "another result"))
-    assert pointer is None if "cache" in code else pointer.reason == "The values are from one call."
+    assert pointer is None if "cache" in code else pointer.reason.endswith("ran in the call.")
 
 
 def test_a_slip_is_found_in_a_run_and_tracing_is_restored():

@@ -41,19 +41,24 @@ def disagreements(failed, lab):
     found = []
     if re.search(r"Frozen(List|Dict)", f"{failed} {failure} {lab.branches[0]['truncated']}"):
         found.append("an internal class is named")
-    if failure.get("aside"):
-        return found + ([] if failure["aside"] in failed.plain_text() else ["the report does not admit its case"])
     if not failure.get("stops") and " ".join(failure["text"].split()).rstrip(".") not in card:
         found.append(f"case: the card does not say {failure['text']!r}")
     if (lab.spec["seed"], len(lab.trace().servers)) != (failed.case.seed, len(failed.system.servers)):
         found.append("case: another seed, or other servers")
+    if failed.moment:
+        event = lab.trace().events[failure["event"]]
+        if not failed.observed.startswith(f"At {event.time_us // 1000} ms, ") or event.node not in failed.observed:
+            found.append(f"call: the lab opens on {event.node} at {event.time_us} us")
+    marked = [line for line, is_marked in (failed.pointer.in_order() if failed.pointer else ()) if is_marked]
+    if "own_line" in lab.spec and not marked:
+        found.append("line: only the lab names one")
     if places and failed.pointer and failed.has_opening:
         line, place = failed.pointer.lines[0], places[0]
         steps = [step for step in lab.recording().steps if (step.event, step.line) == (place["event"], place["line"])]
-        told = re.search(r"values are from ([\d.]+) ms", card)
+        told = re.search(r" ran at (\d+) ms", card)
         if not any(step.line <= line.number <= step.end_line and line.code in step.source for step in steps):
-            found.append(f"line: the card suspects {line.number}, and the lab {place['line']}")
-        elif told and float(told[1]) != float(f"{lab.trace().events[place['event']].time_us / 1000:g}"):
+            found.append(f"line: the card quotes {line.number}, and the lab {place['line']}")
+        elif told and int(told[1]) != lab.trace().events[place["event"]].time_us // 1000:
             found.append(f"values: the card's are from {told[1]} ms, and the lab's are not")
     return found
 
@@ -87,7 +92,7 @@ def try_mutants(exercise, mutants):
 
 
 @pytest.mark.parametrize(("path", "exercise"), EXERCISES, ids=[exercise["name"] for _, exercise in EXERCISES])
-def test_card_and_lab_agree_or_say_that_they_differ(path, exercise, tmp_path, monkeypatch):
+def test_card_and_lab_show_one_case(path, exercise, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     results = pointing.forked(partial(try_mutants, exercise, mutants_of(path, exercise)), pointing.EXERCISE_SECONDS)
     assert results

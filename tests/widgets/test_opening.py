@@ -47,9 +47,16 @@ def quoted(failed):
     return [(line.file, line.number, line.code, *line.values) for line in failed.pointer.lines]
 
 
+def marked(failed):
+    """Returns the marked lines, which must be the same in the plain text and on the card."""
+    numbers = re.findall(r"(?m)^> +(\d+) \|", failed.plain_text())
+    assert numbers == re.findall(r'<li class="dc-suspect"><span[^/]*/span>(\d+)', failure_card(failed))
+    return list(map(int, numbers))
+
+
 def test_the_card_and_the_plain_text_have_one_order(run_cell):
     failed = failure(run_cell(HEADING + "def votes(n):\n    print('half')\n    return n // 2")["votes"])
-    parts = ["returns 2.", "return n // 2", "n = 4", "guess", "Expected", "Four servers", "Your code printed"]
+    parts = ["returns 2.", "return n // 2", "n = 4", "marked line", "Expected", "Four servers", "Your code printed"]
     parts += ["two halves", "full report"]
     for shown in ("\n".join(failed._render_traceback_()), unescape(failure_card(failed).partition("</style>")[2])):
         places = [shown.index(part) for part in parts]
@@ -58,11 +65,11 @@ def test_the_card_and_the_plain_text_have_one_order(run_cell):
     assert str(failed).startswith("votes: Four servers vote.\n  The call:      votes(4)")
 
 
-def test_an_exception_is_no_guess_and_quotes_its_callers(run_cell):
+def test_an_exception_is_marked_and_quotes_its_callers(run_cell):
     text = "def half(n):\n    return {3: 2}[n]\ndef votes(n):\n    return half(n)"
     failed = failure(run_cell(HEADING + text)["votes"])
     assert quoted(failed) == [("", 3, "return {3: 2}[n]", "n = 4"), ("", 5, "return half(n)", "n = 4")]
-    assert "guess" not in failed.plain_text()
+    assert marked(failed) == [3]
 
 
 @pytest.mark.parametrize("story", ["Four servers vote.", ""])
@@ -102,20 +109,43 @@ def test_a_repeated_call_that_never_ends_is_cut_short(run_cell):
     assert sys.gettrace() is tracer
 
 
-def test_lines_are_in_the_order_of_the_source_and_the_suspect_is_marked(run_cell):
-    text = "def votes(n):\n    all_of_them = n\n    half = (all_of_them + 1) // 2\n    return half"
-    failed = failure(run_cell(HEADING + text)["votes"])
-    assert re.findall(r"(?m)^([> ]) +(\d) \|", failed.plain_text()) == [(" ", "3"), (">", "4"), (" ", "5")]
-    items = re.findall(r'<li( class="dc-suspect")?><span[^/]*/span>(\d)', failure_card(failed))
-    assert [(bool(mark), number) for mark, number in items] == [(False, "3"), (True, "4"), (False, "5")]
+@pytest.mark.parametrize(
+    ("body", "expected"),
+    [
+        ("if n < 0:\n        return 1\n    return (n + 1) // 2", [5]),
+        ("half = n // 2\n    return half", []),  # adding 1 in either line would do
+        ("for size in range(n + 1):\n        pass\n    return size", []),  # no small change does
+        ("import random\n    return (n + 1) // 2", []),
+    ],
+)
+def test_a_line_is_marked_only_if_no_other_could_be_changed_instead(run_cell, body, expected):
+    answer = run_cell(f"{HEADING}def votes(n):\n    {body}")["votes"]
+    with pytest.raises(CheckFailed) as caught:
+        judge_calls("votes", answer, [("Some servers vote.", (n,), n // 2 + 1) for n in range(1, 9)])
+    assert marked(caught.value) == expected and "(n + 2)" not in caught.value.plain_text()
 
 
-def test_the_only_line_of_a_function_is_no_guess(run_cell):
-    answer = run_cell(HEADING + "def votes(n):\n    return 2")["votes"]
+def test_a_line_does_not_show_the_old_value_of_what_it_assigns(run_cell):
+    text = "def votes(n):\n    for size in (1, 2):\n        copies = size\n    return copies * 100"
+    assert ("", 4, "copies = size", "size = 2") in quoted(failure(run_cell(HEADING + text)["votes"]))
+
+
+@pytest.mark.parametrize(("body", "expected"), [("command + command", [3]), ("'hello'", [])])
+def test_whole_runs_can_single_out_a_line(run_cell, body, expected):
+    answer = run_cell(f"{HEADING}def votes(command):\n    return {body}")["votes"]
     with pytest.raises(CheckFailed) as caught:
         verify("votes", answer, echo.echoing, like=echo.cluster, cases=echo.CALLS)
-    for failed in failure(answer), caught.value:
-        assert "   3 | return 2" in failed.plain_text() and "guess" not in failed.plain_text()
+    assert marked(caught.value) == expected
+
+
+def test_a_failed_run_opens_at_its_own_wrong_call_and_tells_the_harm(run_cell):
+    answer = run_cell(HEADING + "def votes(n):\n    return n // 2")["votes"]
+    with pytest.raises(CheckFailed) as caught:
+        verify("votes", answer, raft.variants.counting, like=raft.cluster, seeds=range(20))
+    failed, servers = caught.value, caught.value.case.nodes
+    assert re.fullmatch(rf"At \d+ ms, n\d calls `votes\({servers}\)`, which returns {servers // 2}\.", failed.observed)
+    assert [label for label, _ in failed.facts()] == ["Expected", "What follows"]
+    assert failed.expected == str(servers // 2 + 1)
 
 
 @pytest.mark.parametrize("file", ["second_call.txt", "second_call_cached.txt"])
@@ -155,7 +185,7 @@ def test_a_property_of_the_courses_server_is_shown(run_cell):
     text = "def votes(server):\n    return [][server.quorum + 5]"
     answer = run_cell(HEADING + text)["votes"]
     failed = failure(lambda: answer(Harness(raft.Server, 5).node), ("Five servers.", (), 3))
-    assert failed.pointer.suspect.values == ("server.quorum = 3",)
+    assert failed.pointer.lines[0].values == ("server.quorum = 3",)
 
 
 @pytest.mark.parametrize(("size", "words"), [("f + 1", "(safety)"), ("n", "(liveness)"), ("n / 1.5", "whole number")])
@@ -190,7 +220,7 @@ def test_tls_settings_open_with_the_setting_at_fault(run_cell, last, line, words
     text += f"    context.maximum_version = ssl.TLSVersion.TLSv1_3\n    {last}"
     with pytest.raises(CheckFailed) as caught:
         judge_tls_settings("votes", run_cell(HEADING + text)["votes"])
-    assert caught.value.pointer.suspect.number == line and words in caught.value.pointer.reason
+    assert caught.value.pointer.lines[0].number == line and words in caught.value.pointer.reason
 
 
 @pytest.mark.slow
@@ -221,7 +251,7 @@ def test_values_are_not_from_after_the_violation(run_cell):
     answer = run_cell(HEADING + "def votes(command):\n    return 'hello'")["votes"]
     with pytest.raises(CheckFailed) as caught:
         verify("votes", answer, echo.echoing, like=echo.cluster, cases=echo.CALLS)
-    ms = re.search(r"values are from ([\d.]+) ms", caught.value.pointer.reason)[1]
+    ms = re.search(r"(\d+) ms", caught.value.plain_text())[1]
     assert float(ms) * 1000 <= caught.value.verdict.time_us
 
 

@@ -96,7 +96,7 @@ def point_at_setting(exercise: str, answer: Any, setting: str, if_set: str, if_m
         if reason:
             file = function.__code__.co_filename
             quoted = Quotation(place_of(file, exercise) or "", line, linecache.getline(file, line).strip())
-            return Pointer((quoted,), reason, is_guess=False)
+            return Pointer((quoted,), reason, is_finding=reason == if_set)
     return None
 
 

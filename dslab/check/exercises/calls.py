@@ -8,7 +8,8 @@ import random
 import re
 import traceback
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import partial
+from functools import partial, wraps
+from itertools import islice
 from numbers import Real
 from types import SimpleNamespace
 from typing import Any, NamedTuple
@@ -23,12 +24,13 @@ from dslab.sim.watchdog import HandlerTimeout, watched
 from .attribute_advice import with_advice
 from .feedback import PACKAGE, AnswerLine, CheckFailed, folded, line_name, sentence, wrong_answer
 from .importer import importer
-from .pointer import AnotherCallError
+from .pointer import AnotherCallError, Trial
 from .printed import held_back
 from .stubs import not_answered, stub_used
 
 MAX_SHOWN = 300  # characters of a value
 MAX_IN_SENTENCE = 60  # characters of a call; a longer one gets a row of its own
+MOST_TRIED = 500  # situations that an experiment adds to those that were tried before the failure
 ROUNDING = 1e-12  # by which a result may differ from an expected float, relatively or absolutely
 
 # Values are equal only if they are of one kind: True is not 1, but 2.0 is 2 and a Counter is a dictionary.
@@ -127,18 +129,39 @@ def judge_calls(
             if isinstance(found, Raised) and isinstance(found.error, NotImplementedError):
                 return not_answered(name, minutes, stub_used(found.error, answer))
             if not _matches(found, case.expected):
-                raise wrong_call(name, answer, case, found)
+                failed = wrong_call(name, answer, case, found)
+                failed.trial = Trial(answer, [case, *cases], is_right)
+                raise failed
     return folded(
         *f"{name}: right. {right or 'Your function returned the correct result for every call.'}".splitlines()
     )
 
 
-def try_calls(name: str, answer: Callable[..., Any], situations: Iterable[tuple[Any, ...]]) -> None:
-    """Makes further calls after a check's own, and raises as `judged_result`. Only a failing call shows its prints."""
+def try_calls(name: str, answer: Callable[..., Any], situations: Iterable[tuple[Any, ...]],
+              through: Callable[..., Any] | None = None) -> None:
+    """Makes further calls after a check's own, and raises as `judged_result`. Only a failing call shows its prints.
+
+    With `through`, each call is `through(answer, *arguments)`.
+    """
+    called = wraps(answer, ["__name__"], [])(partial(through, answer)) if through else answer
+    cases = (Situation(*situation) for situation in situations)
+    tried: list[Situation] = []
     with held_back(only_failure=True) as printed:
-        for situation in situations:
+        for case in cases:
             printed.begin()
-            judged_result(name, answer, Situation(*situation))
+            try:
+                judged_result(name, called, case)
+            except CheckFailed as failed:
+                calls = [case, *tried, *islice(cases, MOST_TRIED)]
+                failed.trial = Trial(answer, calls, partial(is_right, through=through))
+                raise
+            tried.append(case)
+
+
+def is_right(function: Callable[..., Any], case: Situation, through: Callable[..., Any] | None = None) -> bool:
+    """Tell whether a function gives the expected result in one situation."""
+    called = partial(through, function) if through else function
+    return _matches(call_answer(called, case.arguments), case.expected)
 
 
 def judged_result(name: str, answer: Callable[..., Any], case: Situation) -> Any:
@@ -284,11 +307,17 @@ def _question(case: Situation, found: Any) -> str:
     return "Which line of your function determines this result?"
 
 
+def call_text(answer: Callable[..., Any], arguments: tuple[Any, ...]) -> str:
+    """Return a call as a student would write it."""
+    name = getattr(answer, "__name__", "your function")
+    return f"{name}({', '.join(map(_shown, arguments))})"
+
+
 def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: Any) -> CheckFailed:
     """What a student reads about a wrong result."""
     line = _answer_line(found.error) if isinstance(found, Raised) else None
     expected = f"raises {case.expected.__name__}" if _is_exception(case.expected) else _shown(case.expected)
-    call = f"{getattr(answer, '__name__', 'your function')}({', '.join(map(_shown, case.arguments))})"
+    call = call_text(answer, case.arguments)
     rows = [("The call", call), ("Expected", expected), ("Your function", outcome_of(found)), *where(line)]
     outcome = outcome_of(found) if isinstance(found, Raised) else f"returns {outcome_of(found)}"
     is_short = len(call) <= MAX_IN_SENTENCE and "`" not in call

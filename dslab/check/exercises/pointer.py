@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import linecache
 import re
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any, NamedTuple
 
 from dslab.sim.frames import is_cell
 
@@ -32,36 +34,42 @@ class Quotation:
 
 @dataclass(frozen=True)
 class Pointer:
-    """Where to look first.
+    """Lines of the student's code that ran in one call or event.
 
     Attributes:
-        lines: up to three that ran in one call or event. The first is the suspect.
         reason: a sentence that says why these lines are quoted.
-        is_guess: whether the mistake may well be elsewhere. The layout says so, so `reason` need not.
+        is_finding: the first line is marked, because it raised the exception or an experiment singled it out.
         event: the position in a run's trace of the event in which the lines ran, or None.
     """
 
     lines: tuple[Quotation, ...]
     reason: str
-    is_guess: bool = True
+    is_finding: bool = False
     event: int | None = None
 
-    @property
-    def suspect(self) -> Quotation:
-        """The line that is most likely at fault."""
-        return self.lines[0]
-
-    @property
-    def explanation(self) -> str:
-        """The reason, with a warning if it is a guess."""
-        suspect = "The marked line" if len(self.lines) > 1 else "This line"
-        guess = f"{suspect} is only our guess, so the mistake may be elsewhere."
-        return f"{self.reason} {guess}".strip() if self.is_guess else self.reason
-
     def in_order(self) -> list[tuple[Quotation, bool]]:
-        """Returns the lines in the order of the source, each with whether it is marked. A single line needs no mark."""
+        """Returns the lines in the order of the source, each with whether it is marked."""
         ordered = sorted(self.lines, key=lambda line: (line.file, line.number))
-        return [(line, len(ordered) > 1 and line is self.suspect) for line in ordered]
+        return [(line, self.is_finding and line is self.lines[0]) for line in ordered]
+
+
+class Trial(NamedTuple):
+    """How to tell whether a changed copy of the student's function is right.
+
+    Attributes:
+        calls: all that the copy must get right. The answer itself fails the first.
+        accepts: gets a function and one of the calls. It raises `TrialSpentError` once its budget is used up.
+        are_cheap: each is a single call with a known result, rather than a whole run.
+    """
+
+    answer: Callable[..., Any]
+    calls: Sequence[Any]
+    accepts: Callable[[Callable[..., Any], Any], bool]
+    are_cheap: bool = True
+
+
+class TrialSpentError(Exception):
+    """An experiment would take too long, so it shows nothing."""
 
 
 class AnotherCallError(Exception):

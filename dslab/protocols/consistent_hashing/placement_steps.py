@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from itertools import combinations, product
 from typing import Any
 
-from dslab.protocols.returned import small_inputs
+from dslab.protocols.returned import Decision, exactly, small_inputs
 from dslab.sim import ClientReply, Network, Node, System, message, title, violation
 from dslab.sim.commands import WRITE_AND_READ, Commands
 from dslab.sim.feedback import Condition
@@ -223,20 +223,28 @@ def _small_owners() -> Iterator[tuple[Any, ...]]:
             yield f"A key lies at position {position}.", (points, position), clockwise(points, position)[0]
 
 
+def _allowed_owner(points: list[tuple[int, str]], position: int) -> Condition:
+    return exactly(clockwise(points, position)[0])
+
+
+def _allowed_copies(points: list[tuple[int, str]], hosts: dict[str, str], position: int, copies: int) -> Condition:
+    met = clockwise(points, position)
+    their_hosts = [hosts[node] for node in met]
+    expected = [met[their_hosts.index(host)] for host in dict.fromkeys(their_hosts)][:copies]
+    return Condition([expected, tuple(expected)].__contains__, repr(expected))
+
+
 def _small_copies() -> Iterator[tuple[Any, ...]]:
     """Yields each way in which up to three servers can share hosts, with one to four replicas."""
     for layout in "a", "aa", "ab", "aaa", "aab", "aba", "abb", "abc":
         hosts = dict(zip(("n1", "n2", "n3"), layout))
         points = [point for point in ((0, "n2"), (100, "n1"), (200, "n2"), (255, "n3")) if point[1] in hosts]
         for copies, position in product(range(1, 5), (0, 100, 101, 255)):
-            met = clockwise(points, position)
-            their_hosts = [hosts[node] for node in met]
-            expected = [met[their_hosts.index(host)] for host in dict.fromkeys(their_hosts)][:copies]
-            yield (f"A key lies at position {position}.", (points, hosts, position, copies),
-                   Condition([expected, tuple(expected)].__contains__, repr(expected)))
+            arguments = points, hosts, position, copies
+            yield f"A key lies at position {position}.", arguments, _allowed_copies(*arguments)
 
 
-@small_inputs(_small_owners)
+@small_inputs(_small_owners, decision=Decision(_allowed_owner))
 def owning(answer, nodes=5, *, clients=1):
     """Returns a hash table without replication that calls your function to find each key's owner.
 
@@ -265,7 +273,7 @@ def owning(answer, nodes=5, *, clients=1):
     return _system(Placer, nodes, clients, (owned,), f"owning({answer.__name__}, {nodes})")
 
 
-@small_inputs(_small_copies)
+@small_inputs(_small_copies, decision=Decision(_allowed_copies))
 def copying(answer, nodes=6, *, clients=1):
     """Returns a replicated hash table that calls your function to place the replicas on different hosts.
 

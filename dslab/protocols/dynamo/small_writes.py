@@ -26,10 +26,16 @@ def small_writes() -> Iterator[tuple[Any, ...]]:
             if _unseen(siblings) != siblings:
                 continue
             for write in writes:
-                kept = siblings if write in siblings else _unseen([*siblings, write])
-                expected = Condition(partial(_same_writes, kept), f"{kept}, in any order")
+                expected = allowed_siblings(siblings, *write)
                 question = ONLY_VECTORS if writes is awkward else QUESTION
                 yield STORY, (siblings, *write), expected, [(Condition(lambda found: found is not None), question)]
+
+
+def allowed_siblings(siblings: list[Any], *vector_and_value: Any) -> Condition:
+    """Return the condition on what a replica keeps after this write."""
+    write = list(vector_and_value)
+    kept = siblings if write in siblings else _unseen([*siblings, write])
+    return Condition(partial(_same_writes, kept), f"{kept}, in any order")
 
 
 def _vectors(clients: int, highest: int) -> list[dict[str, int]]:

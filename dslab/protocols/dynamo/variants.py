@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from dslab.protocols.as_code import keywords
-from dslab.protocols.returned import small_inputs
+from dslab.protocols.returned import Decision, small_inputs
 
 from . import protocol as dynamo
 from .properties import writes_stay
-from .small_writes import small_writes
+from .small_writes import allowed_siblings, small_writes
 
 
 class LastWriterWins(dynamo.Replica):
@@ -54,7 +54,7 @@ class TakesOne(dynamo.Customer):
         return super().reconciled(siblings[:1])
 
 
-@small_inputs(small_writes)
+@small_inputs(small_writes, decision=Decision(allowed_siblings))
 def merging(answer, nodes=3, **options):
     """Returns a Dynamo-style store whose replicas call your function to decide which siblings to keep.
 

@@ -14,7 +14,7 @@ from dslab.sim import ClientReply, Network, Node, System
 from dslab.sim.feedback import Condition
 from dslab.sim.staging import Staging
 
-from ..returned import small_inputs
+from ..returned import Decision, exactly, small_inputs
 from . import protocol as paxos
 
 
@@ -112,7 +112,12 @@ def _small_promises() -> Iterator[tuple[Any, ...]]:
                dict.fromkeys("yz", "How does your function tell whether an acceptor has accepted anything?"))
 
 
-@small_inputs(_small_promises)
+def _allowed_value(promises: list[tuple[Any, Any]], wish: Any) -> Condition:
+    accepted = sorted(promise for promise in promises if promise[0] is not None)
+    return exactly(accepted[-1][1] if accepted else wish)
+
+
+@small_inputs(_small_promises, decision=Decision(_allowed_value))
 def proposing(answer, nodes=5, **options):
     """Returns a Paxos system whose proposers call your function to choose the value that they propose.
 

@@ -11,7 +11,7 @@ from dslab.sim.case import Case
 from dslab.sim.case import at as _at
 from dslab.sim.feedback import Condition
 
-from ..returned import is_whole, small_inputs
+from ..returned import Decision, is_whole, small_inputs
 from . import protocol as pbft
 
 
@@ -31,7 +31,13 @@ def _small_clusters() -> Iterator[tuple[Any, ...]]:
                 yield f"Of {n} servers, up to {f} can be Byzantine.", (n, f), right, unsafe | stuck
 
 
-@small_inputs(_small_clusters)
+def _allowed_size(n: int, f: int) -> Condition:
+    lowest = next(size for size in range(n + 1) if 2 * size - n > f)
+    words = "a size at which any two quorums share a correct server, and that the correct servers reach on their own"
+    return Condition(partial(is_whole, lowest=lowest, highest=n - f), words)
+
+
+@small_inputs(_small_clusters, decision=Decision(_allowed_size))
 def counting(answer, nodes=4, **options):
     """Returns a PBFT service whose replicas call your function to compute the quorum size.
 

@@ -10,8 +10,9 @@ from dslab.protocols.as_code import keywords
 from dslab.sim import title, violation
 from dslab.sim.case import Case
 from dslab.sim.case import at as _at
+from dslab.sim.feedback import Condition
 
-from ..returned import small_inputs
+from ..returned import Decision, exactly, small_inputs
 from . import protocol as ring
 
 RINGS: dict[int, dict] = {       # by the number of servers: their numbers, in ring order, and who starts
@@ -39,7 +40,11 @@ def _small_numbers() -> Iterator[tuple[Any, ...]]:
         yield "A lower number arrives.", (high, low, marked), None if marked else high, questions
 
 
-@small_inputs(_small_numbers)
+def _allowed_number(own: int, received: int, marked: bool) -> Condition:
+    return exactly(None if marked and received < own else max(own, received))
+
+
+@small_inputs(_small_numbers, decision=Decision(_allowed_number))
 def passing(answer, nodes, **options):
     """Returns a ring whose servers call your function to decide which number to pass on.
 

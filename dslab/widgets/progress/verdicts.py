@@ -74,7 +74,7 @@ def _quotations(pointer: Pointer) -> str:
         items.append(f'{opening}<span class="dc-quiet"><span class="dc-spoken">{label} </span>{line.number} </span>'
                      f'<div><code>{escape(line.code)}</code>{place} <samp>{values}</samp></div></li>')
     return (f'<ul class="dc-quoted" aria-label="Your code">{"".join(items)}</ul>'
-            f'<div class="dc-facts dc-reason"><div>{with_code(pointer.explanation)}</div></div>')
+            f'<div class="dc-facts dc-reason"><div>{with_code(pointer.reason)}</div></div>')
 
 
 def wrong_card(text: str, hints: Sequence[str] = (), judged: str = "", lead: str = "") -> str:
@@ -106,11 +106,12 @@ def duplicate_card(note: str) -> str:
     return card("Advice", f'<div class="dc-line">{_DASH}{words("More than one cell contains an answer.", note)}</div>')
 
 
-def retry_card(head: str, advice: str, text: str) -> str:
-    """For one scenario that was tried again. It is no verdict, so it has neither tick nor cross."""
+def retry_card(head: str, advice: str, text: str, passed: bool = False) -> str:
+    """For one scenario that was tried again. If it has passed, cards.css hides the card of the old failure."""
     facts = "".join(_fold("Show the actions of this run", _facts(block)) if _ACTIONS.match(block[0]) else _facts(block)
                     for block in _blocks(text))
-    return card("Result of trying again", f'<div class="dc-line">{_DASH}{words(head, advice)}</div>{facts}')
+    opening = f'<div class="dc-line dc-mended">{_TICK}' if passed else f'<div class="dc-line">{_DASH}'
+    return card("Result of trying again", f"{opening}{words(head, advice)}</div>{facts}")
 
 
 def _blocks(text: str) -> list[list[str]]:

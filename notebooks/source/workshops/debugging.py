@@ -152,8 +152,8 @@ dslab.lessons.debugging.judge.judge_repair("sold-twice", Office)
 # ### Try your repair
 #
 # 1. Repair the office and run only its cell.
-# 2. In the lab, choose *Try again with my code*. The old run stays, and the new one appears below it. Do they first
-#    differ where you expect?
+# 2. In the lab, choose *Try again with my code*. If your repair works, the new run takes the old one's place. Do they
+#    first differ where you expect?
 # 3. Run the check again. It includes another run, which your repair must also pass.
 
 # %% [markdown] name="seats-summary" tags=["explain"]

@@ -299,7 +299,7 @@ dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.Step("Other power fa
 # %% [markdown] name="whole-quorum-debugging" tags=["explain"]
 # ### When a check fails
 #
-# **For a class**, the check's lab suggests a line, and *Details* opens the *Code* tab there. Click a value to jump to
+# **For a class**, *Details* in the check's lab opens the *Code* tab at the quoted lines. Click a value to jump to
 # where it was last written. After an edit, choose *Try again with my code*. The [Debugging a protocol](debugging.ipynb)
 # workshop covers these tools, as well as `print`, Python's debugger and tests of a single handler.
 #

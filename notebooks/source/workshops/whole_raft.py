@@ -186,10 +186,10 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 #
 # #### When a check fails
 #
-# The check's lab suggests a line, and *Details* opens the *Code* tab there. Click a value to jump to where it was last
+# In the check's lab, *Details* opens the *Code* tab at the quoted lines. Click a value to jump to where it was last
 # written, or a message to jump to the line that sent it. You may use `print`; the last lines of its output appear with
-# the result. After an edit, *Try again with my code* repeats the scenario and keeps the old run, whereas rerunning the
-# check replaces that run.
+# the result. After an edit, *Try again with my code* repeats the scenario, and keeps the old run for as long as the
+# new one fails.
 #
 # `dslab.failed_lab().debug(183)` opens Python's debugger at event 183, and `dslab.Harness` tests a single handler in
 # isolation. You can practise all this in [Debugging a protocol](debugging.ipynb).

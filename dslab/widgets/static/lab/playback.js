@@ -1,6 +1,7 @@
 // Everything that moves the cursor: play, pause, seek, "run until", and Python.
 
 import { decisiveUs } from "../shared/asking.js";
+import { isCheckedRun } from "../shared/checked.js";
 import { findUntil, notFoundText, readCondition } from "../shared/conditions.js";
 import { onePlays, watchVisible } from "../shared/host.js";
 import { cursorMoment } from "../shared/marked.js";
@@ -74,6 +75,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     if (why) return say(`Play unavailable: ${why}.`);
     closePopover();
     notice("");
+    if (way > 0 && isRunOver(session) && isCheckedRun(store, spec)) seek({ us: 0 });
     if (way > 0 && isRunOver(session)) return notice("Nothing more happens in this run.");
     if (way > 0 && isAtLastEvent(session)) session.extend();
     consequence.note("play");

@@ -47,22 +47,28 @@ function tellsOnlyCheck({ spec, store }) {
   return Boolean(store.calm) && isAtCheckedFailure(store, spec) && !spec.failure.is_property;
 }
 
-/** The line that the check suspects. A click shows it in the tab Code, with its values. */
+/** The line that the check marks. A click shows it in the tab Code, with its values. */
 function ownLine({ doc, spec, noKernel, showCode }) {
   const [{ file, line, event }] = spec.hint.places;
   return h(doc, "button", {
     class: "ds-own-line", type: "button", "data-control": "own-line", disabled: Boolean(noKernel),
-    title: "Show this line with its values. The mistake may be elsewhere.", onclick: () => showCode({ about: "place", file, line, event }),
+    title: "Show this line with its values.", onclick: () => showCode({ about: "place", file, line, event }),
   }, h(doc, "span", {}, `Look at your line ${line}: `), h(doc, "code", { class: "ds-mono" }, spec.own_line));
 }
 
-/** Under a failed check, says if the run is not the card's case, and names the student's line. */
+/** Whether play has gone on from the wrong decision to its harm. A stall has no event, and begins at once. */
+function isAtHarm({ store, spec }) {
+  const harm = spec.failure?.harm;
+  return Boolean(harm) && !isAtCheckedFailure(store, spec) && store.cursor.event >= (harm.event ?? spec.failure.event);
+}
+
+/** Under a failed check, names the student's line, or connects the harm to the wrong decision. */
 function aroundFailure(ctx, failure) {
   const { doc, store, spec } = ctx;
   if (!isCheckedRun(store, spec)) return failure;
   return [
-    spec.failure.aside && h(doc, "p", { class: "ds-other-case" }, spec.failure.aside),
     ...failure,
+    isAtHarm(ctx) && h(doc, "p", { class: "ds-harm-link" }, spec.failure.harm.link),
     store.calm && spec.own_line && isAtCheckedFailure(store, spec) && ownLine(ctx),
   ].filter(Boolean);
 }
@@ -131,7 +137,7 @@ export function createChips(ctx) {
     const breaksUs = comingFailureUs(items);
     const others = items.filter(({ status }) => status === "violated").length - 1;
     return [
-      failsOnlyCheck(ctx, items) && failureChip(doc, spec.failure),
+      failsOnlyCheck(ctx, items) && failureChip(doc, { ...spec.failure, ...spec.failure.harm }),
       breaksUs !== null && comingFailureChip(doc, breaksUs, spec.stalled_us),
       first && chip(first, true),
       others > 0 && h(doc, "button", {
@@ -172,7 +178,7 @@ export function createChips(ctx) {
     const items = statuses();
     const first = toldFailure(items, store, chosen());
     const subject = items.find((item) => item.property.name === chosen());
-    const look = JSON.stringify([failsOnlyCheck(ctx, items), store.calm, isAtCheckedFailure(store, spec), isCheckedRun(store, spec), ctx.noKernel, first && [first.verdict, isQuiet(store, first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
+    const look = JSON.stringify([failsOnlyCheck(ctx, items), isAtHarm(ctx), store.calm, isAtCheckedFailure(store, spec), isCheckedRun(store, spec), ctx.noKernel, first && [first.verdict, isQuiet(store, first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
     if (look === shown) return;
     shown = look;
     const focused = /** @type {HTMLElement} */ (doc.activeElement);

@@ -1,0 +1,130 @@
+"""Opens the failure of a run at the moment of the mistake, so that its card and its lab tell one case."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable
+from functools import partial, wraps
+from typing import Any, NamedTuple
+
+from dslab.check.exercises.calls import MAX_IN_SENTENCE, Raised, call_again, call_answer, call_text, outcome_of
+from dslab.check.exercises.divergence import Divergence, occasion
+from dslab.check.exercises.feedback import CheckFailed, Moment
+from dslab.check.exercises.printed import captured
+from dslab.sim import Node, Trace
+from dslab.sim.feedback import Fact, Verbatim
+
+Function = Callable[..., Any]
+Decision = Any  # see `protocols/returned.py`
+_MOST_CALLS = 400  # different ones that are judged
+
+
+class Call(NamedTuple):
+    """One call in a run, with its arguments as plain data."""
+
+    event: int
+    arguments: tuple[Any, ...]
+
+
+def open_at_difference(failed: CheckFailed, trace: Trace, divergence: Divergence) -> None:
+    """Open at the first step that differs from the run of the course's own node."""
+    event = trace.events[divergence.event]
+    _, mine, right = divergence.difference
+    happened = f"{occasion(trace, event)}. With your answer, {mine}."
+    link = f"Your answer first differed from a correct one at {event.time_us // 1000} ms, on {event.node}."
+    _open(failed, trace, Moment(event.id, link), happened, f"With a correct answer, {right}.", [])
+
+
+def open_at_wrong_call(
+    failed: CheckFailed, answer: Function, decision: Decision, play: Callable[[Function], Trace | None]
+) -> list[tuple[Any, ...]]:
+    """Open at the first wrong call of the run, if it has one. Return the arguments of its calls, that one first.
+
+    Args:
+        play: repeats the failing run with a function in the answer's place. It gives None if the run ends otherwise.
+    """
+    with captured():
+        calls, trace = _watch(answer, decision, play)
+        wrong = next((call for call in calls if not accepts(decision, answer, call.arguments)), None)
+        if trace is None or wrong is None or wrong.event > _harmful_event(failed, trace):
+            return []
+        repeat = partial(decision.outcome, answer)
+        found = call_answer(repeat, wrong.arguments)
+    if isinstance(found, Raised):  # it did not in the run, so this is not the same call
+        return []
+    event = trace.events[wrong.event]
+    if decision.tell:
+        happened, expected, given = decision.tell(event.node, found, *wrong.arguments)
+    else:
+        happened, given = _quoted_call(event.node, answer, wrong.arguments, found)
+        expected = repr(decision.allowed(*wrong.arguments))
+    link = f"Your function first decided wrongly at {event.time_us // 1000} ms, on {event.node}."
+    rows: list[Fact] = [("Given", given)] if given else []
+    _open(failed, trace, Moment(event.id, link, decision.tab), happened, expected, rows)
+    failed.call = partial(call_again, repeat, wrong.arguments, found)
+    return [wrong.arguments, *(call.arguments for call in calls if call is not wrong)]
+
+
+def accepts(decision: Decision, function: Function, arguments: tuple[Any, ...]) -> bool:
+    """Tell whether a function decides one call rightly."""
+    found = call_answer(partial(decision.outcome, function), arguments)
+    return not isinstance(found, Raised) and bool(decision.allowed(*arguments).holds(found))
+
+
+def _watch(
+    answer: Function, decision: Decision, play: Callable[[Function], Trace | None]
+) -> tuple[list[Call], Trace | None]:
+    """Return the first call with each set of arguments, and the run."""
+    calls: dict[str, Call] = {}
+    note, noted = calls.setdefault, decision.noted  # behind a method, no node seems to share the dictionary
+    size = calls.__len__
+
+    @wraps(answer)
+    def watched(*arguments: Any) -> Any:
+        if size() < _MOST_CALLS and (event := _current_event()) is not None:
+            plain = noted(*arguments)
+            note(repr(plain), Call(event, plain))
+        return answer(*arguments)
+
+    trace = play(watched)
+    return list(calls.values()), trace
+
+
+def _current_event() -> int | None:
+    """Return the event of the node whose handler is running, or None if a property or a picture makes the call."""
+    frame = inspect.currentframe()
+    while frame and not isinstance(frame.f_locals.get("self"), Node):
+        frame = frame.f_back
+    return frame.f_locals["self"]._host.sim.current if frame else None
+
+
+def _quoted_call(node: str | None, answer: Function, arguments: tuple[Any, ...], found: Any) -> tuple[str, str]:
+    """Return what happened, and the call if it is too long for that sentence."""
+    call = call_text(answer, arguments)
+    if len(call) <= MAX_IN_SENTENCE and "`" not in call:
+        return f"{node} calls `{call}`, which returns {outcome_of(found)}.", ""
+    return f"{node} calls your function, which returns {outcome_of(found)}.", Verbatim(call)
+
+
+def _harmful_event(failed: CheckFailed, trace: Trace) -> int:
+    verdict = failed.verdict
+    return verdict.event if verdict and verdict.kind == "always" and verdict.event is not None else len(trace)
+
+
+def _open(failed: CheckFailed, trace: Trace, moment: Moment, happened: str, expected: str, rows: list[Fact]) -> None:
+    assert failed.verdict is not None
+    assert failed.verdict.violation is not None
+    harm = _harmful_event(failed, trace)
+    if moment.event > harm:
+        return
+    if harm == len(trace):
+        when = "When the run ends"
+    elif harm == moment.event:
+        when = "In the same step"
+    else:
+        when = f"At {trace.events[harm].time_us // 1000} ms"
+    failed.moment = moment
+    failed.observed = f"At {trace.events[moment.event].time_us // 1000} ms, {happened}"
+    failed.expected = expected
+    failed.setting = ""  # the full report has the story
+    failed.details = [*rows, ("What follows", f"{when}, {failed.verdict.violation.text}.")]
