@@ -41,6 +41,8 @@ def refuse_foreign(folder: Path, remedy: str) -> None:
         remedy: how the user can vouch for it.
     """
     place = folder.resolve()
+    if place.parent == Path.cwd().resolve() / _EXAMPLES:  # the brief's own data, wherever the brief lies
+        return
     if place.parent.parts[-2:] == _EXAMPLES.parts:
         place = place.parents[1]
     # A student may have been given the brief alone, without a course folder around it.

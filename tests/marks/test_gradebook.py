@@ -177,7 +177,8 @@ def test_the_command_fills_and_says_who_was_not_matched(folder, capsys):
     assert run(folder) == 0
     assert (folder / "filled.csv").read_bytes() == "\ufeffstudent_id,Hw\r\nanna,2\r\nzoë,\r\n".encode()
     said = capsys.readouterr()
-    assert said.out == ('book.csv: read "student_id" as the id, "Hw" as the column for the points.\n'
+    assert said.out == ("no semester file names these reports; to apply its deadline and other rules, pass --semester\n"
+                        'book.csv: read "student_id" as the id, "Hw" as the column for the points.\n'
                         f"filled: {folder / 'filled.csv'} (2 to review)\n")
     assert said.err.startswith("held: zoë: a hand-in without a clear owner") and "ben" in said.err
 

@@ -143,7 +143,7 @@ def test_a_decision_that_is_older_than_the_result_is_named_until_it_is_confirmed
     for _ in range(2):
         assert status(text) == 0 and words in page("summary") and words in str(fill(text).settled.notes)
         assert totals(text)[0] is None and cells()[0] == ""
-    assert "was decided" not in str(fill(text.replace("Decided.", "Confirmed.")).settled.notes)
+    assert decide("a", "regraded") and "was decided" not in str(fill(text).settled.notes)
 
 
 def test_a_bonus_that_no_longer_fits_holds_back_only_its_student():

@@ -141,7 +141,7 @@ class History:
 
     def named_in(self, said):
         """Returns the files and folders that a message names, without those that the lecturer needs."""
-        needed = [*self.course_files, *self.handouts]
+        needed = [*self.course_files, *self.handouts, self.course.notebooks / "source/public.txt"]
         named = [path for path in files_in(self.course.desk / "release/notebooks") if f"{path} " in said]
         for path in sorted(self.course.notebooks.rglob("*")):
             name = re.escape(path.relative_to(self.course.root).as_posix())

@@ -320,12 +320,6 @@ def blend(α, β):
     return 3 * α + 2 * β
 """
 
-IN_PLACE = """
-def smooth(x):
-    x[1:] = (x[1:] + x[:-1]) / 2
-    return x[1:]
-"""
-
 EATS_ARGUMENT = """
 def groups(words):
     out = {}
@@ -588,7 +582,6 @@ HAND_INS = [
     HandIn("scratch-file", {"groups": SCRATCH_FILE}),
     HandIn("main-guard", {"blend": MAIN_GUARD}),
     HandIn("greek", {"blend": GREEK}),
-    HandIn("in-place", {"smooth": IN_PLACE}),
     HandIn("eats-its-argument", {"groups": EATS_ARGUMENT}),
     HandIn("keeps-steps", {"times": KEEPS_CALLBACK}),
     HandIn("shuffled", {"evens": SEEDED}),

@@ -264,6 +264,12 @@ def keeper(name: str, text: str, says: str, status: str = "wrong|error") -> Hand
 
 HAND_INS = [
     HandIn("value", {"blend": "def blend(a, b):\n    return a + b"}, BLEND, says="wanted 8 and got 3"),
+    HandIn(
+        "in-place",  # plain Python fails it too
+        {"smooth": "def smooth(x):\n    x[1:] = (x[1:] + x[:-1]) / 2\n    return x[1:]"},
+        {"smooth-check": "wrong", "smooth-hidden": "wrong"},
+        says="changes an argument",
+    ),
     HandIn("text", {"blend": "def blend(a, b):\n    return str(3 * a + 2 * b)"}, BLEND, says="'8'"),
     HandIn("none", {"blend": "def blend(a, b):\n    3 * a + 2 * b"}, BLEND, says="None"),
     HandIn("draws-in-vain", {"blend": DRAWS_IN_VAIN}, BLEND, says="0.595529283714828, 0.5488135039273248,"),

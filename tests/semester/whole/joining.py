@@ -56,6 +56,7 @@ def beside_the_sheet(home, team):
 def join(dslab, home, platform, tasks, way):
     """Write the semester's file and run it."""
     exported = way == WAYS[1]
+    (home / "semester.toml").unlink(missing_ok=True)  # `gradebook` would find that of the other way
     write_table(home / "class.csv", platform.gradebook(), "utf-8-sig")
     zone = {"time_zone": ZONE.key} if platform.name == "folders" else {}  # only nbgrader's stamps are in UTC
     text = table("", **zone, **{"class": "class.csv", "column": "Module", "pass": story.PASS})
