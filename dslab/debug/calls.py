@@ -15,7 +15,7 @@ from dslab.sim.frames import brief, is_own_frame, own_stack, source_line, values
 from .memory import has_memory
 
 MOST_EVENTS = 20_000  # of a traced call; a count, unlike a time, is the same on every machine
-MOST_LINES = 4  # that are quoted of one call
+MOST_LINES = 6  # that are quoted of one call
 _TARGETS = re.compile(r"^(?:([\w, ]+)=(?!=)|for ([\w, ()]+) in )")
 STOPPED = "Your code stopped here."
 
@@ -61,12 +61,18 @@ def lines_of_call(call: Callable[[], object], exercise: str) -> list[Quotation]:
 def _read_by(frame: FrameType, code: str) -> list[str]:
     """Return the values that a line reads. A name that it only assigns still has its old value."""
     values = values_in(frame, _TARGETS.sub("", code))
-    return [value for value in values if " = <" not in value]  # an object without a readable form
+    return [
+        value for value in values if not value.partition(" = ")[2].startswith("<")
+    ]  # an object without a readable form
 
 
 def _trace(call: Callable[[], object], exercise: str) -> list[Quotation]:
-    """Returns the student's lines in the order in which they last ran, each with the values that it read then."""
+    """Returns the student's lines in the order in which they last ran.
+
+    Of a line that ran several times, nobody knows which time went wrong, so it keeps only the values that never change.
+    """
     lines: dict[tuple[str, int], Quotation] = {}
+    repeated: set[tuple[str, int]] = set()
     events = 0
 
     def on_event(frame: FrameType, event: str, result: Any) -> Any:
@@ -79,9 +85,12 @@ def _trace(call: Callable[[], object], exercise: str) -> list[Quotation]:
             return None
         key, code = (place, frame.f_lineno), source_line(frame, frame.f_lineno)
         if event == "line" and code:
-            lines.pop(key, None)
-            lines[key] = Quotation(*key, code, tuple(_read_by(frame, code)))
-        elif event == "return" and code.startswith("return ") and key in lines:
+            values = _read_by(frame, code)
+            if earlier := lines.pop(key, None):
+                repeated.add(key)
+                values = [value for value in values if value in earlier.values]
+            lines[key] = Quotation(*key, code, tuple(values))
+        elif event == "return" and code.startswith("return ") and key in lines.keys() - repeated:
             lines[key] = Quotation(*key, code, (*lines[key].values, f"returns {brief(result)}"))
         return on_event
 

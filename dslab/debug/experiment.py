@@ -55,19 +55,23 @@ def single_out(exercise: str, trial: Trial) -> Finding | None:
         reason = "A small change in the marked line would be enough for all the cases that we tried."
         if not lines and trial.are_cheap:
             lines = experiment.conditions_that_err_both_ways()
-            reason = "In every wrong call that we tried, the marked condition went the wrong way."
+            reason = "In each wrong call that we examined, the marked condition went the wrong way."
     except TrialSpentError:
         return None
     return Finding(trial.answer.__code__.co_filename, lines.pop(), reason) if len(lines) == 1 else None
 
 
+def may_repeat(exercise: str, answer: Function) -> bool:
+    """Tell whether further calls can neither go another way nor leave anything behind."""
+    is_pure = all(_is_pure(function, tree) for function, tree in definitions(exercise, [answer]))
+    return is_pure and not has_memory(exercise, [answer])
+
+
 def _changeable_functions(exercise: str, answer: Function) -> list[ast.FunctionDef]:
     """Return the answer and the helpers beside it, or nothing if it is not safe to call changed copies."""
-    if not isinstance(answer, FunctionType) or has_memory(exercise, [answer]):
+    if not isinstance(answer, FunctionType) or not may_repeat(exercise, answer):
         return []
     reached = dict(definitions(exercise, [answer]))
-    if answer not in reached or not all(map(_is_pure, reached, reached.values())):
-        return []
     beside = [function for function in reached if function.__code__.co_filename == answer.__code__.co_filename]
     outermost = [function for function in beside if function.__qualname__ == function.__name__]
     if answer not in outermost or any(reached[function].decorator_list for function in outermost):
@@ -156,7 +160,7 @@ class _Experiment:
         return self._limited(names[self._trial.answer.__name__])
 
     def _limited(self, function: Function) -> Function:
-        spend = self._spend  # behind a method, no node seems to share the experiment
+        spend = self._spend  # the simulator refuses nodes that reach one object, but does not look behind methods
 
         def limited(*arguments: Any) -> Any:
             lines = 0

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 
 from dslab.check.exercises.divergence import occasion
 from dslab.check.exercises.pointer import Pointer, Quotation, place_of
 from dslab.sim.frames import DOTTED_NAME
 
-from .recording import Recording, Step
+from .recording import Path, Recording, Step
 from .symptoms import steps_in
 from .watchpoints import name_of
 
@@ -63,16 +64,24 @@ def _omissions(moment: Sequence[Step]) -> list[str]:
     return [f"In that step, {moment[0].node} neither sends anything nor changes its state."]
 
 
+def _as_written(path: Path, step: Step) -> str:
+    """Names a place in the node as the statement does. A plain function has no `self`."""
+    place = name_of(path)
+    attribute = re.split(r"\W", place)[0]
+    written = re.search(rf"(\w+)\.{attribute}\b", step.source)
+    default = "self" if "." in step.function else step.node
+    return f"{written[1] if written else default}.{place}"
+
+
 def _values(step: Step) -> Iterator[str]:
     """Yields what a statement read, and then what it did."""
     code = step.source.partition(" # ")[0]
     # A step holds the variables after its statement, so a name that it assigns no longer has the value that it read.
     names = {name.partition(".")[0] for name in DOTTED_NAME.findall(code)} - {"self", *step.assigned}
-    owner = next((name for name, value in step.variables.items() if value == f"<node {step.node}>"), "self")
-    facts = [f"{owner}.{name_of(path)} = {value}" for path, value in step.reads.items()]
+    facts = [f"{_as_written(path, step)} = {value}" for path, value in step.reads.items()]
     facts += [f"{name} = {value}" for name, value in step.variables.items() if name in names and value[:1] != "<"]
     effects = [f"{name} becomes {step.variables[name]}" for name in step.assigned if name in step.variables]
-    effects += [f"{owner}.{name_of(write.path)} becomes {write.after}" for write in step.writes if write.after]
+    effects += [f"{_as_written(write.path, step)} becomes {write.after}" for write in step.writes if write.after]
     effects += [f"sends {send.message} to {send.target}" for send in step.sends[:1]]
     if step.returned and step.source.startswith("return "):
         effects.append(f"returns {step.returned}")

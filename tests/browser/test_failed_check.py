@@ -79,7 +79,8 @@ def test_it_shows_one_sentence_and_a_marked_line_which_leads_to_the_code(page: P
     expect(page.locator(".ds-chips")).to_contain_text(WRONG[exercise][2])
     expect(page.locator(".ds-failure:visible")).to_have_count(1)
     expect(page.locator(".ds-headline")).to_be_empty()
-    for hidden in ".ds-side", ".ds-turns", ".ds-bar-violation":
+    has_view = failed.moment and failed.moment.tab  # it shows what the function decided on
+    for hidden in [".ds-turns", ".ds-bar-violation", *[".ds-side"] * (not has_view)]:
         expect(page.locator(hidden)).to_be_hidden()
     assert len(re.findall(r"\w+Error|whole number", page.inner_text("main"))) <= 1
 
@@ -117,7 +118,7 @@ def test_a_saved_page_plays_from_the_wrong_decision_to_its_harm_and_then_again(p
 
 
 def test_a_saved_page_does_not_give_the_line_away(monkeypatch, tmp_path):
-    fail(monkeypatch, "byzantine-quorum")
-    assert failed_lab().spec["own_line"] == "return (n + f) / 2 + 1"
+    fail(monkeypatch, "raft-vote")
+    assert failed_lab().spec["own_line"].endswith("> mine:")
     failed_lab().export_html(path := tmp_path / "run.html")
-    assert "(n + f) / 2" not in path.read_text("utf-8")
+    assert "> mine" not in path.read_text("utf-8")

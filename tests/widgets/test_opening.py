@@ -12,6 +12,7 @@ import pytest
 from dslab import CheckFailed, Harness, echo, judge_calls, judge_server, paxos, pbft, raft, verify
 from dslab.check.exercises.importer import importer
 from dslab.check.exercises.modules import NO_MODULES
+from dslab.check.exercises.moments import accepts
 from dslab.lessons.forward_secrecy.judge import judge_tls_settings
 from dslab.lessons.tls.judge import judge_client
 from dslab.widgets.checks import hints
@@ -125,9 +126,9 @@ def test_a_line_is_marked_only_if_no_other_could_be_changed_instead(run_cell, bo
     assert marked(caught.value) == expected and "(n + 2)" not in caught.value.plain_text()
 
 
-def test_a_line_does_not_show_the_old_value_of_what_it_assigns(run_cell):
-    text = "def votes(n):\n    for size in (1, 2):\n        copies = size\n    return copies * 100"
-    assert ("", 4, "copies = size", "size = 2") in quoted(failure(run_cell(HEADING + text)["votes"]))
+def test_a_line_shows_neither_an_old_value_of_what_it_assigns_nor_one_round_of_many(run_cell):
+    text = "def votes(n):\n    copies = 0\n    for size in (1, 2):\n        copies = size * n\n    return [copies]"
+    assert ("", 5, "copies = size * n", "n = 4") in quoted(failure(run_cell(HEADING + text)["votes"]))
 
 
 @pytest.mark.parametrize(("body", "expected"), [("command + command", [3]), ("'hello'", [])])
@@ -146,6 +147,31 @@ def test_a_failed_run_opens_at_its_own_wrong_call_and_tells_the_harm(run_cell):
     assert re.fullmatch(rf"At \d+ ms, n\d calls `votes\({servers}\)`, which returns {servers // 2}\.", failed.observed)
     assert [label for label, _ in failed.facts()] == ["Expected", "What follows"]
     assert failed.expected == str(servers // 2 + 1)
+
+
+@pytest.mark.slow
+def test_no_call_of_a_right_voting_rule_is_taken_for_a_wrong_one():
+    calls, decision = [], raft.variants.voting.decision
+    note = calls.append
+
+    def vote(server, candidate, request):
+        note(decision.noted(server, candidate, request))
+        server.adopt(request.term)
+        if is_granted := bool(server.grants(candidate, request)):
+            server.voted_for = candidate
+            server.reset_election_timer()
+        return is_granted
+
+    verify("votes", vote, raft.variants.voting, like=raft.cluster, seeds=range(30))
+    assert any(before.state["role"] == "leader" for before, *_ in calls)
+    assert all(accepts(decision, vote, call) for call in list(calls))
+
+
+def test_an_answer_that_writes_a_file_is_not_run_again_to_find_its_wrong_call(run_cell, tmp_path):
+    text = f"def votes(n):\n    open({str(tmp_path / 'log')!r}, 'a').close()\n    return n // 2"
+    with pytest.raises(CheckFailed) as caught:
+        verify("votes", run_cell(HEADING + text)["votes"], raft.variants.counting, like=raft.cluster, seeds=range(20))
+    assert caught.value.call is None and not marked(caught.value)
 
 
 @pytest.mark.parametrize("file", ["second_call.txt", "second_call_cached.txt"])

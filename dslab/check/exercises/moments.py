@@ -15,7 +15,7 @@ from dslab.sim import Node, Trace
 from dslab.sim.feedback import Fact, Verbatim
 
 Function = Callable[..., Any]
-Decision = Any  # see `protocols/returned.py`
+Decision = Any  # that of `protocols/returned.py`, which this layer may not import
 _MOST_CALLS = 400  # different ones that are judged
 
 
@@ -76,8 +76,10 @@ def _watch(
 ) -> tuple[list[Call], Trace | None]:
     """Return the first call with each set of arguments, and the run."""
     calls: dict[str, Call] = {}
-    note, noted = calls.setdefault, decision.noted  # behind a method, no node seems to share the dictionary
+    # The simulator refuses nodes that reach one dictionary, but it does not look behind a method.
+    note = calls.setdefault
     size = calls.__len__
+    noted = decision.noted
 
     @wraps(answer)
     def watched(*arguments: Any) -> Any:
