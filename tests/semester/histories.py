@@ -1,7 +1,6 @@
 """Histories of uploads, decisions and changes in one folder, with five invariants that must hold after every step.
 
-`python -m tests.semester.histories [COUNT]` says in how many of them each invariant is broken. To try another version
-of the package: `PYTHONPATH=CHECKOUT:. python -P -m tests.semester.histories`.
+`python -m tests.semester.histories [COUNT]` says in how many of them each invariant is broken.
 """
 
 import json
@@ -49,7 +48,7 @@ class History:
         """Grade both labs as they are on the platform now, or as they were after one upload. Return all marks."""
         entries = [lab.entry("extension", self.extended, f"days = {days}") for days in self.extensions]
         entries += [lab.entry("adjustment", "a", self.adjustment)] * bool(self.adjustment)
-        keys = ['teams = { owls = ["a", "c"] }'] * self.has_team + [f"extra_points = {EXTRA}"] * _has_ceiling()
+        keys = ['teams = { owls = ["a", "c"] }'] * self.has_team + [f"extra_points = {EXTRA}"]
         top = f"late_days = {self.late_days}" if self.late_days else ""
         lab.plan("\n".join(keys), "".join(entries), top, names=("lab", "lab2"))
         uploads = [(self.uploader, day, text) for day, text in (*self.uploads, *extra_uploads)]
@@ -59,12 +58,6 @@ class History:
             lab.blackboard(*uploads, lab.B, ("d", 9, lab.FULL))
         lab.blackboard(("a", 19, lab.FULL), ("b", 16, lab.FULL), ("d", 16, lab.FULL), name="lab2")
         return [lab.points(who, name) for name in ("lab", "lab2") for who in "ac"]
-
-
-def _has_ceiling():
-    from dslab.semester.plan import KEYS
-
-    return "extra_points" in KEYS["work"]
 
 
 def upload(history, random):
