@@ -18,6 +18,7 @@ _SIGN = ('<svg class="dc-sign {}" viewBox="0 0 32 32" width="32" height="32" ari
 _TICK = _SIGN.format("dc-tick", "M9.5 16.5 14 21l8.5-10")
 _CROSS = _SIGN.format("dc-cross", "M11 11l10 10M21 11 11 21")
 _DASH = _SIGN.format("dc-dash", "M10 16h12")
+_HIDE_FAILURE = "<style>.jp-OutputArea:has(.dc-mended) .dslab-card:has(.dc-cross) { display: none; }</style>"
 _ROW = re.compile(r" +([A-Za-z][\w ]{0,23}): +(\S.*)")
 _ACTIONS = re.compile(r"(The (shortest )?|Its )schedule ")
 _PLACE = re.compile(r" +\S+, lines? \d")      # a function of a hint or of a stack
@@ -107,10 +108,10 @@ def duplicate_card(note: str) -> str:
 
 
 def retry_card(head: str, advice: str, text: str, passed: bool = False) -> str:
-    """For one scenario that was tried again. If it has passed, cards.css hides the card of the old failure."""
+    """For one scenario that was tried again. If it has passed, it hides the card of the old failure."""
     facts = "".join(_fold("Show the actions of this run", _facts(block)) if _ACTIONS.match(block[0]) else _facts(block)
                     for block in _blocks(text))
-    opening = f'<div class="dc-line dc-mended">{_TICK}' if passed else f'<div class="dc-line">{_DASH}'
+    opening = f'{_HIDE_FAILURE}<div class="dc-line dc-mended">{_TICK}' if passed else f'<div class="dc-line">{_DASH}'
     return card("Result of trying again", f"{opening}{words(head, advice)}</div>{facts}")
 
 
