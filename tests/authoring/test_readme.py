@@ -25,9 +25,9 @@ INSTRUCTOR = ["build", "--instructor", "INSTRUCTOR", "11-rings"]
 GRADE = ["grade", "hand-ins", "--assignment", "INSTRUCTOR/11-rings.ipynb", "--out", "REPORTS"]
 FEEDBACK = """votes: `votes_needed(4)` returns 2.
 
-   3 | return (servers + 1) // 2
+>  3 | return (servers + 1) // 2
        servers = 4, returns 2
-The values are from one call.
+A small change in the marked line would be enough for all the cases that we tried.
 
   Expected:    3
   The case:    Four servers vote.
@@ -94,7 +94,7 @@ def test_the_example_of_judge_calls_gives_its_feedback():
     with pytest.raises(CheckFailed) as failed:
         exec(blocks(PAGE, "python")[1], {"votes_needed": votes_needed})
     opening = failed.value.plain_text().partition("The full report:")[0]
-    shown = re.sub(r"(?m)^ *\d+ (\|.*?)    \(in test_readme.py\)$", r"   3 \1", opening)  # a student's is in a cell
+    shown = re.sub(r"(?m)^> *\d+ (\|.*?)    \(in test_readme.py\)$", r">  3 \1", opening)  # a student's is in a cell
     assert shown.strip() == FEEDBACK
 
 
