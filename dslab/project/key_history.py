@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from dslab.common.places import PACKAGE
 from dslab.debug.recording import Recording, Step, Write
-from dslab.debug.suspects import Suspect
+from dslab.debug.failing_step import Suspect
 from dslab.debug.watchpoints import name_of
 from dslab.sim import Trace
 from dslab.sim.trace import MessageRecord

@@ -5,7 +5,7 @@ import pytest
 from dslab import Case, CheckFailed, ClientReply, Node, System, at, message, raft
 from dslab.check.exercises.printed import held_back
 from dslab.debug import suspects
-from dslab.debug.suspects import Suspect, find_hint
+from dslab.debug.failing_step import Suspect, find_hint
 from dslab.lessons.whole_quorum import judge_step, targets
 from dslab.lessons.whole_quorum.steps import CONCURRENT
 from dslab.lessons.whole_raft import judge
