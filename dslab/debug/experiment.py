@@ -45,7 +45,7 @@ class _EndlessError(Exception):
 
 def single_out(exercise: str, trial: Trial) -> Finding | None:
     """Return the only line whose change makes all calls right, or else the only condition behind all wrong ones."""
-    functions = _changeable_functions(exercise, trial.answer)
+    functions = _changeable_functions(exercise, trial.answer, trial.modules)
     edits = [edit for function in functions for edit in edits_of(function)]
     if not 0 < len(edits) <= _MOST_EDITS:
         return None
@@ -61,15 +61,15 @@ def single_out(exercise: str, trial: Trial) -> Finding | None:
     return Finding(trial.answer.__code__.co_filename, lines.pop(), reason) if len(lines) == 1 else None
 
 
-def may_repeat(exercise: str, answer: Function) -> bool:
+def may_repeat(exercise: str, answer: Function, modules: Sequence[str] = ()) -> bool:
     """Tell whether further calls can neither go another way nor leave anything behind."""
-    is_pure = all(_is_pure(function, tree) for function, tree in definitions(exercise, [answer]))
+    is_pure = all(_is_pure(function, tree, modules) for function, tree in definitions(exercise, [answer]))
     return is_pure and not has_memory(exercise, [answer])
 
 
-def _changeable_functions(exercise: str, answer: Function) -> list[ast.FunctionDef]:
+def _changeable_functions(exercise: str, answer: Function, modules: Sequence[str] = ()) -> list[ast.FunctionDef]:
     """Return the answer and the helpers beside it, or nothing if it is not safe to call changed copies."""
-    if not isinstance(answer, FunctionType) or not may_repeat(exercise, answer):
+    if not isinstance(answer, FunctionType) or not may_repeat(exercise, answer, modules):
         return []
     reached = dict(definitions(exercise, [answer]))
     beside = [function for function in reached if function.__code__.co_filename == answer.__code__.co_filename]
@@ -79,7 +79,7 @@ def _changeable_functions(exercise: str, answer: Function) -> list[ast.FunctionD
     return [reached[function] for function in outermost]
 
 
-def _is_pure(function: FunctionType, tree: ast.FunctionDef) -> bool:
+def _is_pure(function: FunctionType, tree: ast.FunctionDef, allowed: Sequence[str]) -> bool:
     modules = set()
     outside = function.__globals__.keys() - local_names(tree)
     for node in ast.walk(tree):
@@ -94,7 +94,7 @@ def _is_pure(function: FunctionType, tree: ast.FunctionDef) -> bool:
                 modules.add(module or "")
     foreign = {module for module in modules if not _SIMULATED.match(module)}
     packages = {module.partition(".")[0].lstrip("_") for module in foreign - {function.__module__, "builtins"}}
-    return packages <= _PURE_MODULES
+    return packages <= _PURE_MODULES.union(allowed)
 
 
 def _module_of(value: object) -> str:

@@ -1,11 +1,13 @@
 """Measures whether the line that a failed check marks is the faulty one.
 
     python tests/benchmarks/pointing.py [--seed 1] [--each 3]     seeded one-line mutants of the model answers
+    python tests/benchmarks/pointing.py --functions               only plain functions whose check can be repeated
     python tests/benchmarks/pointing.py --mistakes FILE           hand-made mistakes, such as tests/inputs/mistakes.py
 
 It runs the notebook's own cells in IPython, on Linux or macOS, and reads only what IPython prints.
 It counts the failures that mark the faulty line, an innocent line, or no line. A line that raised an exception is
 always marked, although the fault may lie before it, so those failures have a row of their own.
+It also lists the exercises with the slowest failing checks, apart from endless loops.
 """
 
 import argparse
@@ -39,6 +41,10 @@ from tests.builds import mutation  # noqa: E402
 SOURCE = ROOT / "notebooks/source"
 LESSONS = sorted(SOURCE.glob("0[1-5]*/*/lesson.py"))
 BUILDS = [SOURCE / f"workshops/{name}.py" for name in ("build_raft", "quorum_store", "whole_quorum", "whole_raft")]
+WORKSHOPS = sorted(SOURCE.glob("workshops/*.py"))
+NOTEBOOKS = [SOURCE / "00_start_here.py", *sorted(SOURCE.glob("0*/*/lesson.py")), *WORKSHOPS]
+# These judges use threads, sockets or new keys, so no experiment repeats them.
+UNREPEATABLE = re.compile(r"judge_(threads|photos|client|tls_settings)\(|forgery\.judge\(")
 KINDS = FUNCTION, RULE, NODE, STEP, BUILD = (
     "plain function",
     "rule in a protocol",
@@ -49,6 +55,8 @@ KINDS = FUNCTION, RULE, NODE, STEP, BUILD = (
 HEADING = "# ---- exercise: {} (write your answer in this cell) ----\n"
 MARKED = re.compile(r"(?m)^> *(\d+) \| .*?(    \(in .*\))?$")
 RAISES = re.compile(r"Your code stopped here|This loop never ends")
+ENDLESS = re.compile(r"This loop never ends|(did|does) not return")
+SLOWEST_SHOWN = 10
 VERDICT_SECONDS, EXERCISE_SECONDS = 30, 200
 
 
@@ -82,7 +90,7 @@ def model_answer(cell):
 def kind_of(path, name, code, first_check):
     if name.startswith("whole-"):
         return BUILD
-    if path.parent.name == "workshops" and "class " in code:
+    if path in BUILDS and "class " in code:
         return STEP
     if re.search("(?m)^class ", code):
         return NODE
@@ -195,8 +203,9 @@ def try_answers(shell, exercise, answers, wanted):
     """Returns a row for each answer, until as many as are wanted have failed."""
     os.chdir(tempfile.mkdtemp())
     for cell in exercise["before"]:
-        if exercise["kind"] not in (STEP, BUILD) or re.search(r"(?m)^(class|def|import|from) ", cell):
-            run_cell(shell, cell)
+        # An answer may need earlier definitions, but none of the labs and experiments, which take long.
+        imports = re.findall(r"(?m)^(?:import|from) [^(\n]*(?:\([^)]*\))?", cell)
+        run_cell(shell, cell if re.search(r"(?m)^(class |def |[A-Z_]+ = )", cell) else "\n".join(imports))
     rows = []
     for answer in answers:
         if sum(row["outcome"] == "fails" for row in rows) < wanted:
@@ -220,6 +229,12 @@ def is_long_function(row):
     return row["kind"] in (FUNCTION, RULE) and len({node.lineno for node in own}) >= 3
 
 
+def is_eligible(exercise):
+    """Tells whether the answer is a plain function whose check is deterministic and can be repeated."""
+    is_repeatable = not exercise["service"] and not UNREPEATABLE.search("".join(exercise["checks"]))
+    return exercise["kind"] in (FUNCTION, RULE) and is_repeatable
+
+
 def is_docstring(node):
     return isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
 
@@ -239,6 +254,14 @@ def summarise(rows):
     for row in (row for row in others if outcome_of(row) == "innocent"):
         print(f"innocent: {row['exercise']}, line {MARKED.search(row['said'])[1]} for {row['line']}, {row['change']}")
     print("not counted:", dict(Counter(row["outcome"] for row in rows if row not in failing)))
+    print_slowest(failing)
+
+
+def print_slowest(failing):
+    ending = [row for row in failing if not ENDLESS.search(row["said"])]
+    slowest = {row["exercise"]: row["cpu"] for row in sorted(ending, key=lambda row: row["cpu"])}
+    names = sorted(slowest, key=slowest.get, reverse=True)[:SLOWEST_SHOWN]
+    print(f"slowest of {len(slowest)} exercises:", ", ".join(f"{name} {slowest[name]:.1f} s" for name in names))
 
 
 def measure(shell, exercise, options):
@@ -258,6 +281,7 @@ def main():
     parser.add_argument("--each", type=int, default=3, help="failing mutants per exercise, doubled for a whole build")
     parser.add_argument("--mistakes", metavar="FILE")
     parser.add_argument("--only", nargs="+", metavar="EXERCISE")
+    parser.add_argument("--functions", action="store_true", help="only plain functions whose check can be repeated")
     parser.add_argument("--show", action="store_true", help="print each message")
     parser.add_argument("--json", metavar="FILE", type=Path, help="keep the rows")
     parser.add_argument("--read", nargs="+", metavar="FILE", type=Path, help="sum up kept rows again")
@@ -268,10 +292,11 @@ def main():
     warnings.simplefilter("ignore", SyntaxWarning)
     shell = InteractiveShell.instance(config=Config(HistoryManager={"enabled": False}))
     run_cell(shell, "import dslab; dslab.verify")
-    paths = [*LESSONS, *BUILDS, *([SOURCE / "workshops/your_store.py"] if options.mistakes else [])]
     rows = []
     with tempfile.TemporaryDirectory() as tempfile.tempdir:
-        for exercise in exercises(paths):
+        for exercise in exercises(NOTEBOOKS):
+            if options.functions and not is_eligible(exercise):
+                continue
             if not options.only or exercise["name"] in options.only:
                 rows += measure(shell, exercise, options)
                 if options.json:

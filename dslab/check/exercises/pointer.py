@@ -60,12 +60,14 @@ class Trial(NamedTuple):
         calls: all that the copy must get right. The answer itself fails the first.
         accepts: gets a function and one of the calls. It raises `TrialSpentError` once its budget is used up.
         are_cheap: each is a single call with a known result, rather than a whole run.
+        modules: further packages that the answer may use, because they are deterministic under this check.
     """
 
     answer: Callable[..., Any]
     calls: Sequence[Any]
     accepts: Callable[[Callable[..., Any], Any], bool]
     are_cheap: bool = True
+    modules: Sequence[str] = ()
 
 
 class TrialSpentError(Exception):

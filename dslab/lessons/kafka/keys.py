@@ -13,8 +13,8 @@ from dslab.check.exercises.calls import Condition, Situation, judged_result
 from dslab.check.exercises.feedback import folded, wrong_answer
 from dslab.check.exercises.printed import held_back
 from dslab.sim import DslabError
-from dslab.widgets.checks.hints import pointing
-from dslab.widgets.progress.show import show_outcome
+from dslab.check.exercises.repeats import repeatable
+from dslab.widgets.checks.report import reporting
 
 Event = dict[str, Any]
 LARGEST_SHARE = 0.1
@@ -54,8 +54,9 @@ def _with_awkward_values(day: list[Event]) -> list[Event]:
                      "order": 0 if event["order"] == zero else event["order"]} for event in day]
 
 
-@pointing
-def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int = 0, minutes: int = 10) -> None:
+@reporting
+@repeatable
+def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int = 0, minutes: int = 10) -> str:
     """Checks the Kafka keys that `key_of(event)` returns for a day of shop events, and shows the verdict.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -82,15 +83,14 @@ def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int 
                 case = Situation("The shop sends an event.", (event,), _A_KEY, questions)
                 keyed.append((event, judged_result(name, key_of, case)))
     except NotImplementedError:
-        show_outcome(name, not_answered(name, minutes))
-        return
+        return not_answered(name, minutes)
     if len({key for _, key in keyed}) == 1:  # a constant keeps every order without looking at any event
         rules = ("spread",)
     said = [_spread(name, keyed) if rule == "spread" else _together(name, keyed, rule) for rule in rules or RULES]
     verdict = folded(f"{name}: right. {' '.join(said)}")
     if "customer" in (rules or RULES):
         verdict = with_advice(verdict, lambda: _expect_no_hash(name, key_of))
-    show_outcome(name, verdict)
+    return verdict
 
 
 def _expect_no_hash(name: str, key_of: Callable[[Event], str]) -> None:

@@ -15,7 +15,8 @@ from dslab.check.exercises.feedback import wrong_answer
 from dslab.services import tokens
 from dslab.sim import DslabError
 from dslab.view.words import UNANSWERED
-from dslab.widgets.progress.show import show_outcome
+from dslab.check.exercises.repeats import repeatable
+from dslab.widgets.checks.report import reporting
 
 from .bank import BANK, MINUTE, NOW, log_in
 
@@ -97,7 +98,9 @@ def table(plan: Plan, *, cache: int = 5, lifetime: int = 10) -> str:
     return "\n".join(lines)
 
 
-def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, minutes: int = 15) -> None:
+@reporting
+@repeatable
+def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, minutes: int = 15) -> str:
     """Checks that your key rotation retires the old key without rejecting any user, and shows the verdict.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -114,15 +117,14 @@ def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, mi
         try:
             fault = _fault(minutes_of(plan, cache, lifetime), cache, lifetime)
         except NotImplementedError as error:
-            show_outcome(name, not_answered(name, minutes, stub_used(error, plan)))
-            return
+            return not_answered(name, minutes, stub_used(error, plan))
         except PlanError as error:
             fault = str(error), 'Does it return a key and a list of keys, as in `return "old", ["old"]`?'
         if fault:
             raise wrong_answer(name, f"`cache` is {cache}, and `lifetime` is {lifetime}.", f"  {fault[0]}",
                                observed=fault[0],
                                question=fault[1])
-    show_outcome(name, f"{name}: right. The old key was retired in time, and no user was rejected.")
+    return f"{name}: right. The old key was retired in time, and no user was rejected."
 
 
 def _fault(minutes: dict[int, Minute], cache: int, lifetime: int) -> tuple[str, str] | None:

@@ -18,6 +18,7 @@ from dslab.check.exercises import (
     threads,
 )
 from dslab.check.exercises.feedback import CheckFailed
+from dslab.check.exercises.repeats import repeatable
 from dslab.check.grading_mode import failed_run_file, is_grading
 from dslab.sim import DslabError
 from dslab.widgets.notebook.shell import notebook_shell, request_of_person, show_after_cell
@@ -56,9 +57,9 @@ def reporting(check: Callable[Arguments, str]) -> Callable[Arguments, None]:
 verify = reporting(answers.verify)
 judge_schedule = reporting(break_it.judge_schedule)
 judge_calls = reporting(calls.judge_calls)
-judge_runs = reporting(runs.judge_runs)
+judge_runs = reporting(repeatable(runs.judge_runs))
 judge_threads = reporting(threads.judge_threads)
-judge_search = reporting(searched.judge_search)
+judge_search = reporting(repeatable(searched.judge_search))
 judge_laws = reporting(laws.judge_laws)
 
 
