@@ -4,15 +4,17 @@ import io
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+import pytest
 from PIL import Image
 from playwright.sync_api import sync_playwright
 
-from dslab import Lab, at
+from dslab import Lab, at, failed_lab
 from dslab.authoring.parts import parts_in
 from dslab.demo import cli as demo
 from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, REPORTS, sample_files
 from dslab.protocols import chord, kafka, raft, transfer
 from dslab.week import cli as week
+from dslab.widgets.progress.verdicts import failure_card
 from tests.browser import proof_sheets
 from tests.browser.beside_python import answer, show
 from tests.browser.conftest import CHROMIUM, FLAGS
@@ -20,11 +22,13 @@ from tests.browser.edits import LIFTING, lift_head, message_on_lanes
 from tests.browser.marking import Marker
 from tests.browser.perform_steps import Student
 from tests.browser.step_gestures import GESTURES
+from tests.browser.test_failed_check import VOTE, WRONG, fail
 from tests.places import ROOT
 
 PICTURE = ROOT / ".readme/lab.gif"
 PROOF, PROOF_SIZE = ROOT / "dslab/docs/pictures/proof.png", {"width": 1100, "height": proof_sheets.HEIGHT}
 LESSON = ROOT / "dslab/docs/pictures/lab.png"
+FAILED_CHECK = ROOT / "dslab/docs/pictures/failed-check.png"
 ANSWERS = ROOT / "dslab/docs/pictures/first-answers.png"
 FRONT_PAGE = ROOT / "dslab/docs/pictures/reports-front-page.png"
 MARKING_PAGE = ROOT / "dslab/docs/pictures/marking-page.png"
@@ -167,6 +171,20 @@ def write_lesson(browser):
     with_common_colours([picture.convert("RGB")])[0].save(LESSON, optimize=True)
 
 
+def write_failed_check(browser):
+    """Photograph the card and the lab of a voting rule that refuses every request from the voter's own term."""
+    page = browser.new_page(viewport={"width": 960, "height": 900})
+    # The marked line must not give the exercise away.
+    slip = VOTE.replace("> mine", ">= mine").replace("< server.term", "<= server.term")
+    with pytest.MonkeyPatch.context() as monkeypatch:
+        monkeypatch.setitem(WRONG, "raft-vote", ("02-consensus", slip, ""))
+        failed = fail(monkeypatch, "raft-vote")
+        show(page, failed_lab(), above=failure_card(failed))
+    page.evaluate(DRAWN)
+    picture = Image.open(io.BytesIO(page.locator("main").screenshot(animations="disabled")))
+    picture.convert("RGB").quantize(dither=Image.Dither.NONE).save(FAILED_CHECK, optimize=True)
+
+
 def write_answers(browser):
     """Photograph the reasons on the first sheet of the sample class's first answers."""
     page = browser.new_page(viewport={"width": WIDTH, "height": 440})
@@ -198,6 +216,7 @@ def main():
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=CHROMIUM, args=[*FLAGS, "--disable-lcd-text"])
         write_proof(browser)
+        write_failed_check(browser)
         write_lesson(browser)
         write_answers(browser)
         with TemporaryDirectory() as sample:

@@ -5,25 +5,14 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
-from typing import NamedTuple
 
 from .recording import Recording, Step
 from .statements import parsed
-from .symptoms import deliveries, steps_in
-
-OPERAND = re.compile(r"(?:\b(?:if|elif|while|not|and|or) |[-+=<>(,\[])(?= *(?:\w+\.)*(\w+))")
+from .symptoms import deliveries
 
 
-class Anomaly(NamedTuple):
-    """A fact about a name, and the statements near which its cause may lie."""
-
-    kind: str
-    sentence: str
-    steps: list[Step]
-
-
-def anomalies(recording: Recording, steps: list[Step]) -> list[Anomaly]:
-    """The anomalies of the statements that ran in these steps."""
+def anomalies(recording: Recording, steps: list[Step]) -> list[str]:
+    """A sentence for each anomaly of the statements that ran in these steps."""
     nodes = {file: list(ast.walk(parsed("\n".join(lines)))) for file, lines in recording.sources.items()}
     read = {part[1:] for step in recording.steps for path in step.reads for part in path}
     for node in (node for file in nodes for node in nodes[file]):
@@ -40,35 +29,21 @@ def anomalies(recording: Recording, steps: list[Step]) -> list[Anomaly]:
     return [*found, *_unread_fields(recording, classes, read)]
 
 
-def missing_results(recording: Recording) -> Iterator[Step]:
-    """The last statements of calls that end without `return`, although their caller seems to use a result."""
-    ends = {(step.caller, step.function): step for step in recording.steps if step.caller}
-    for (source, _), step in {(caller.source, step.line): step for (caller, _), step in ends.items()}.items():
-        is_used = step.function.rpartition(".")[2] in OPERAND.findall(source)
-        if is_used and not step.raised and not step.source.startswith(("return", "yield")):
-            yield step
-
-
-def _missing_attributes(recording: Recording, steps: list[Step]) -> Iterator[Anomaly]:
+def _missing_attributes(recording: Recording, steps: list[Step]) -> Iterator[str]:
     text = f"{recording.error} {getattr(recording.error, '__cause__', '')}"
-    if missing := re.search(r"'(\w+)' object has no attribute '(\w+)'", text):
-        owner, name = missing.groups()
-        setting = [step for step in steps if any(call.function.endswith(f"{owner}.__init__") for call in step.stack())]
-        if not setting and any(step.function.startswith(f"{owner}.") for step in steps):
-            setting = [step for step in steps if step.function.endswith(".on_start")]
-        if setting:
-            yield Anomaly("missing attribute", f"`{name}` is read before it has a value.", setting)
+    missing = re.search(r"'(\w+)' object has no attribute '(\w+)'", text)
+    if missing and any(step.function.startswith(f"{missing[1]}.") for step in steps):
+        yield f"`{missing[2]}` is read before it has a value."
 
 
-def _unread_attributes(recording: Recording, steps: list[Step]) -> Iterator[Anomaly]:
+def _unread_attributes(recording: Recording, steps: list[Step]) -> Iterator[str]:
     setting = {path[-1][1:]: step for path, step in recording.never_read.items() if step in steps}
     for name, step in reversed(setting.items()):      # a misspelt name is first set later than the others
-        yield Anomaly("unread attribute",
-                      f"Line {step.line} sets the attribute `{name}`, but no line reads it in this run.", [step])
+        yield f"Line {step.line} sets the attribute `{name}`, but no line reads it in this run."
 
 
-def _unread_variables(nodes: list[ast.AST], steps: list[Step]) -> Iterator[Anomaly]:
-    by_line = {step.line: step for step in steps}
+def _unread_variables(nodes: list[ast.AST], steps: list[Step]) -> Iterator[str]:
+    ran = {step.line for step in steps}
     for function in (node for node in nodes if isinstance(node, ast.FunctionDef)):
         inner = list(ast.walk(function))
         read = {node.id for node in inner if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load)}
@@ -76,16 +51,14 @@ def _unread_variables(nodes: list[ast.AST], steps: list[Step]) -> Iterator[Anoma
         read.update(["_"], (ast.unparse(node.target) for node in inner if isinstance(node, ast.AugAssign)))
         for node in inner:
             match node:
-                case ast.Assign(targets=[ast.Name(id=name)], lineno=line) if name not in read and line in by_line:
-                    yield Anomaly("unread variable",
-                                  f"Line {line} sets the variable `{name}`, but no line reads it.", [by_line[line]])
+                case ast.Assign(targets=[ast.Name(id=name)], lineno=line) if name not in read and line in ran:
+                    yield f"Line {line} sets the variable `{name}`, but no line reads it."
 
 
-def _unread_fields(recording: Recording, classes: set[str], read: set[str]) -> Iterator[Anomaly]:
+def _unread_fields(recording: Recording, classes: set[str], read: set[str]) -> Iterator[str]:
     """A message none of whose fields is named is probably unpacked, so it does not count."""
     delivered = deliveries(recording.trace)
     for kind, fields in {m.type: m.fields for m in delivered.values() if m.type in classes}.items():
         if unread := [name for name in fields if name not in read]:
-            handling = [step for event, m in delivered.items() if m.type == kind for step in steps_in(recording, event)]
             if 2 * len(unread) <= len(fields):
-                yield Anomaly("unread field", f"No line reads the field `{unread[0]}` of {kind} by name.", handling)
+                yield f"No line reads the field `{unread[0]}` of {kind} by name."

@@ -10,14 +10,14 @@ from dslab.check.exercises.pointer import Pointer, Quotation, place_of
 from dslab.sim.frames import DOTTED_NAME
 
 from .recording import Path, Recording, Step
-from .symptoms import steps_in
+from .symptoms import Symptom, steps_in
 from .watchpoints import name_of
 
 MOST_LINES, MOST_FACTS, VALUE_WIDTH = 6, 4, 90
 
 
 def point_at(
-    recording: Recording, own: Sequence[Step], failing: int, observations: Sequence[str] | None, exercise: str
+    recording: Recording, own: Sequence[Step], symptom: Symptom, observations: Sequence[str] | None, exercise: str
 ) -> Pointer | None:
     """Quotes the student's last lines in the event in which the run goes wrong, or in the one that led to it.
 
@@ -26,9 +26,9 @@ def point_at(
         observations: the facts about the run that explain why this event is the one; None if the card opens with it.
         exercise: the id of the exercise that was checked.
     """
-    if (quoted := _event_to_quote(recording, own, failing)) is None:
+    if not (steps := steps_to_quote(recording, own, symptom)):
         return None
-    steps = [step for step in own if step.event == quoted]
+    quoted = steps[-1].event
     in_answer = [step for step in steps if place_of(step.file, exercise) == ""]  # earlier answers have passed
     last_runs = {(step.file, step.line): step for step in in_answer or steps}
     shown = sorted(last_runs.values(), key=lambda step: step.id)[-MOST_LINES:]
@@ -37,13 +37,25 @@ def point_at(
     ]
     event = recording.trace.events[quoted]
     cause = occasion(recording.trace, event)
-    is_told = quoted == failing if observations is None else any(cause in sentence for sentence in observations)
+    is_told = quoted == symptom.event if observations is None else any(cause in sentence for sentence in observations)
     when = "in that step" if is_told else f"at {event.time_us // 1000} ms, when {cause}"
-    which = "These lines" if len(shown) == len(last_runs) else "These are the last lines that"
+    which = "These lines" if len(shown) == len(last_runs) else "These are some of the lines that"
     sentences = [*(observations or ()), f"{'This line' if len(shown) == 1 else which} ran {when}."]
     if observations == []:
         sentences += _omissions(steps_in(recording, quoted))
     return Pointer(tuple(quotations), " ".join(sentences), event=quoted)
+
+
+def steps_to_quote(recording: Recording, own: Sequence[Step], symptom: Symptom) -> list[Step]:
+    """Returns the student's statements in a symptom's event. A long event ends with the symptom's own statement."""
+    event = _event_to_quote(recording, own, symptom.event)
+    steps = [step for step in own if step.event == event]
+    harmful = [step.id for step in symptom.steps if step in steps]
+    if not harmful:
+        return steps
+    end = max(harmful)
+    later_lines = {(step.file, step.line) for step in steps if step.id > end}
+    return steps if len(later_lines) < MOST_LINES // 2 else [step for step in steps if step.id <= end]
 
 
 def _event_to_quote(recording: Recording, own: Sequence[Step], failing: int) -> int | None:

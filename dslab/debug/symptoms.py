@@ -25,16 +25,15 @@ class Symptom(NamedTuple):
     Attributes:
         sentence: a fact about the run, if there is one to tell.
         steps: the statements that did the harm. There are none if something failed to happen in the event.
-        similar: other events in which it could have happened as well.
     """
 
     event: int
     sentence: str = ""
     steps: Sequence[Step] = ()
-    similar: Sequence[int] = ()
 
 
-# Gets the event at which a property broke, or None if nothing moves. The most telling symptom comes first.
+# Gets the event at which a property broke, or None if nothing moves. The first symptom's event is shown,
+# and the others only add their sentences.
 Monitor = Callable[[Recording, int | None], list[Symptom]]
 
 
@@ -108,8 +107,9 @@ def error_symptoms(recording: Recording) -> list[Symptom]:
     last = recording.steps[-1]
     raising = [step for step in steps_in(recording, last.event) if step.raised]
     if raising:
-        found = [Symptom(last.event, steps=raising[-1:])]
-        return found if last.node in recording.trace.servers else safety_symptoms(recording, last.event) + found
+        if last.node in recording.trace.servers:
+            return [Symptom(last.event, steps=raising[-1:])]
+        return safety_symptoms(recording, last.event)
     return safety_symptoms(recording, len(recording.trace) - 1)
 
 
@@ -120,8 +120,7 @@ def safety_symptoms(recording: Recording, event: int) -> list[Symptom]:
     while cause is not None:
         happened = trace.events[cause]
         if happened.node in trace.servers and steps_in(recording, cause):
-            return [Symptom(cause, steps=writers(recording, cause, [change[0] for change in happened.patch])),
-                    *sending(recording, cause)]
+            return [Symptom(cause, steps=writers(recording, cause, [change[0] for change in happened.patch]))]
         if happened.message is not None and (sender := recording.senders.get(happened.message)):
             return [Symptom(sender.event, steps=[sender])]
         cause = happened.cause
@@ -142,7 +141,7 @@ def judged_symptoms(is_wrong_by: Callable[[float], bool], said: str, recording: 
     # The judge may notice a step only when its message arrives, so each run lasts until just before the next step.
     ends = [ms - 0.001 for ms in list(times)[1:]]
     event = list(times.values())[bisect_left(ends, True, key=is_wrong_by)]
-    return [Symptom(event), *novel_symptoms(recording)]
+    return [Symptom(event)]
 
 
 def novel_symptoms(recording: Recording) -> list[Symptom]:
@@ -154,7 +153,7 @@ def novel_symptoms(recording: Recording) -> list[Symptom]:
     for event, execution in recording.executions.items():
         if path := frozenset(step.line for step in execution.steps if course_module(step.file) is None):
             firsts.setdefault(path, event)
-    return [Symptom(event) for event in sorted(firsts.values(), reverse=True)[:2]]
+    return [Symptom(event) for event in sorted(firsts.values(), reverse=True)[:1]]
 
 
 def stall_symptoms(recording: Recording, since: int | None = None) -> list[Symptom]:
@@ -192,7 +191,7 @@ def stall_symptoms(recording: Recording, since: int | None = None) -> list[Sympt
               and re.search(r"\.(send|broadcast)\(", recording.sources[step.file][line - 1])]
     if unsent:
         sentence += f" Line {unsent[-1]}, which sends a message, never runs."
-    return [Symptom(furthest, sentence), *sending(recording, furthest)]
+    return [Symptom(furthest, sentence)]
 
 
 def sending(recording: Recording, event: int) -> list[Symptom]:
@@ -202,15 +201,15 @@ def sending(recording: Recording, event: int) -> list[Symptom]:
 
 
 def most_sent(recording: Recording, _: int | None) -> list[Symptom]:
-    """The three call stacks that send most messages between servers."""
+    """The call stack that sends most messages between servers."""
     sends = [(tuple(call.line for call in step.stack()), step) for step in recording.steps for send in step.sends
              if {step.node, send.target} <= {*recording.trace.servers}]
     latest, counts = dict(sends), Counter(stack for stack, _ in sends)
-    return [Symptom(latest[stack].event, steps=[latest[stack]]) for stack, _ in counts.most_common(3)]
+    return [Symptom(latest[stack].event, steps=[latest[stack]]) for stack, _ in counts.most_common(1)]
 
 
 def longest_wait(recording: Recording, _: int | None) -> list[Symptom]:
-    """What the slowest request has waited for, the longest first. The first request only warms the system up."""
+    """What the slowest request has waited for longest. The first request only warms the system up."""
     trace = recording.trace
     if not trace.history[1:] or any(request["completed"] is None for request in trace.history):
         return []
@@ -220,5 +219,4 @@ def longest_wait(recording: Recording, _: int | None) -> list[Symptom]:
         if event.node in trace.servers and event.id in recording.executions:
             waits[event.id] = event.time_us - trace.events[event.cause].time_us
         event = trace.events[event.cause]
-    longest = sorted(waits, key=waits.__getitem__, reverse=True)
-    return [symptom for number in longest for symptom in (Symptom(number), *sending(recording, number))]
+    return [Symptom(max(waits, key=waits.__getitem__))] if waits else []

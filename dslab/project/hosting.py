@@ -150,7 +150,7 @@ def sandboxed(team: Team, runner: Runner, quiet: bool,
 
 
 def diagnosis_of(team: Team, scenario: Scenario, sandbox: bool) -> str:
-    """Returns where to look first in a failed run, or "" if the replay fails. The team's code can forge this text.
+    """Returns which code ran where a run fails, or "" if the replay fails. The team's code can forge this text.
 
     The whole replay runs in a new sandbox. That learns this one scenario, but not the seed from which it was drawn.
     """

@@ -10,8 +10,8 @@ from textwrap import shorten
 from typing import NamedTuple
 
 from dslab.common.places import PACKAGE
+from dslab.debug.failing_step import Place
 from dslab.debug.recording import Recording, Step, Write
-from dslab.debug.failing_step import Suspect
 from dslab.debug.watchpoints import name_of
 from dslab.sim import Trace
 from dslab.sim.trace import MessageRecord
@@ -33,10 +33,10 @@ class Change(NamedTuple):
         return f"{name_of(self.write.path)}: {before or 'nothing'} -> {after or 'nothing'}"
 
 
-def own_calls(step: Step) -> tuple[Suspect, ...]:
+def own_calls(step: Step) -> tuple[Place, ...]:
     """Returns the team's part of a statement's call stack, the innermost call first."""
     calls = [call for call in reversed(step.stack()) if not Path(call.file).is_relative_to(PACKAGE)]
-    return tuple(Suspect(call.function, call.file, (call.line,), call.event, call.line) for call in calls)
+    return tuple(Place(call.function, call.file, call.line, call.event) for call in calls)
 
 
 def changes_of(key: str, recording: Recording, durable: Collection[str]) -> Iterator[Change]:

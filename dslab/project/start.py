@@ -230,5 +230,5 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
         lab = open_lab()
     if hint:
         with suppress(Exception):  # the lab is of use without it
-            lab._show_hint(" ".join(hint.observations), hint.suspects, label="The failure appears here:")
+            lab._show_hint(" ".join(hint.observations), hint.places)
     return lab

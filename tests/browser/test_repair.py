@@ -22,7 +22,7 @@ def test_clicks_lead_to_the_faulty_line_and_its_repair_passes(page: Page, lab_ur
     student.open(ROOT / "notebooks" / "workshops" / "whole-raft.ipynb")
     student.cell("whole-raft-exercise", WRONG)
     output = student.run("whole-raft-check-messages")
-    expect(output.get_by_label("Result of the check")).to_contain_text("Where to look first")
+    expect(output.get_by_label("Result of the check")).to_contain_text("What the run shows")
     code = output.locator(".ds-dbg").first
     output.get_by_role("button", name="Try again with my code").scroll_into_view_if_needed()
     open_details(output)

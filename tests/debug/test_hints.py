@@ -1,11 +1,11 @@
-"""A failed check says where to look first."""
+"""A failed check states what its run shows, and blames no line."""
 
 import pytest
 
 from dslab import Case, CheckFailed, ClientReply, Node, System, at, message, raft
 from dslab.check.exercises.printed import held_back
-from dslab.debug import suspects
-from dslab.debug.failing_step import Suspect, find_hint
+from dslab.debug import failing_step
+from dslab.debug.failing_step import Place, find_hint
 from dslab.lessons.whole_quorum import judge_step, targets
 from dslab.lessons.whole_quorum.steps import CONCURRENT
 from dslab.lessons.whole_raft import judge
@@ -14,9 +14,9 @@ from dslab.lessons.whole_raft.monitors import monitor
 from dslab.widgets.checks.hints import add_hint
 from tests.builds.raft_answers import load
 
-pytest.importorskip("resource")     # the measurement forks
+pytest.importorskip("resource")     # `read` comes from a module that forks
 
-from tests.builds.fault_ranks import DESIGNS, first_failure, quorum_alarms, raft_alarms, read
+from tests.builds.alarms import DESIGNS, first_failure, quorum_alarms, raft_alarms, read
 
 pytestmark = pytest.mark.slow
 
@@ -29,22 +29,21 @@ def edited(name, *edits):
     return text
 
 
-@pytest.mark.parametrize(("name", "step", "function", "line", "words"), [
-    ("match_kept", "messages", "MyRaft.become_leader", 134, "lacks that entry"),
-    ("typo_attribute", "no faults", "MyRaft.advance_commit", 185, "`commit_idx`, but no line reads it"),
-    ("helper_error", "partitions", "MyRaft.on_append_entries", 155, ""),
-    ("heartbeat_truncates", "messages", "MyRaft.on_append_entries", None, ""),
-    ("dedup_strict", "retries", "KVStore.apply", 51, ""),
-    ("beat_goes_on", "partitions", "MyRaft.check_term", None, "is no longer leader")])
-def test_the_reply_names_a_planted_bug(monkeypatch, name, step, function, line, words):
+@pytest.mark.parametrize(("name", "step", "function", "words"), [
+    ("match_kept", "messages", "MyRaft.become_leader", "lacks that entry"),
+    ("typo_attribute", "no faults", "MyRaft.advance_commit", "`commit_idx`, but no line reads it"),
+    ("helper_error", "partitions", "MyRaft.on_append_entries", ""),
+    ("heartbeat_truncates", "messages", "MyRaft.on_append_entries", ""),
+    ("dedup_strict", "retries", "KVStore.apply", ""),
+    ("beat_goes_on", "partitions", "MyRaft.on_beat_timeout", "is no longer leader")])
+def test_the_reply_names_the_code_in_which_a_planted_bug_shows(monkeypatch, name, step, function, words):
     monkeypatch.setattr(judge, "SHORTENING", 1_000)
     with pytest.raises(CheckFailed) as caught:
         judge.check_step("whole-raft", load(read(name)), step)
     add_hint(caught.value)
-    named = {suspect.function: suspect.lines for suspect in caught.value.hint.suspects}
     reply = " ".join(str(caught.value).split())
-    assert len(named) <= 3 and line in (None, *named[function]), reply
-    assert words in reply and "This is a hint" in reply and f"event {caught.value.hint.event + 1}," in reply
+    assert words in reply and f"`{function}`" in reply
+    assert not caught.value.pointer.is_finding or caught.value.error
 
 
 @pytest.mark.parametrize(("old", "new", "function"), [
@@ -52,7 +51,7 @@ def test_the_reply_names_a_planted_bug(monkeypatch, name, step, function, line, 
     ('self.set_timer("beat", after=70)', "pass", "on_beat_timeout"), ("(150, 300)", "(900, 1300)", "reset_timer")])
 def test_a_storm_and_a_slow_timer_get_a_hint(old, new, function):
     add_hint(failed := first_failure("raft", edited("right", (old, new))))
-    assert f"`MyRaft.{function}`, line" in str(failed)
+    assert f"`MyRaft.{function}`" in str(failed)
 
 
 APPEND = "self.log.append(Entry(self.term, m.command, sender, m.number))"
@@ -75,17 +74,17 @@ NO_READS = (APPEND, f"if '=' in m.command: {APPEND}")
 def test_a_raft_that_stalls_is_told_the_stage(command, edits, stage):
     case = Case("stall", "", [at(400, "request", client="c1", command=command)], 2_500)
     hint = find_hint(cluster(load(edited("right", *edits))), case, stalled=True, monitor=monitor)
-    assert hint.observations[0].startswith(f"Stage not reached: {stage}") and hint.suspects
+    assert hint.observations[0].startswith(f"Stage not reached: {stage}") and hint.places
 
 
 @pytest.mark.parametrize(("old", "new", "function", "words"), [
     ("self.send(sender, UpdateAck(m.rid))", "pass", "on_update", "not reached: the result"),
     ("self.send(sender, QueryReply(m.rid, version, value))", "pass", "on_query", "not reached: a first quorum"),
-    ("len(self.everyone) // 2 + 1", "1", "on_start", "not a majority"),
-    ("self.ops = {}", "pass", "on_start", "`ops` is read before it has a value")])
+    ("len(self.everyone) // 2 + 1", "1", "on_update_ack", "not a majority"),
+    ("self.ops = {}", "pass", "on_client_request", "`ops` is read before it has a value")])
 def test_a_store_gets_a_hint(old, new, function, words):
     add_hint(failed := first_failure("quorum", edited("q_right", (old, new))))
-    assert f"`Store.{function}`, line" in str(failed) and words in " ".join(failed.hint.observations)
+    assert f"`Store.{function}`" in str(failed) and words in " ".join(failed.hint.observations)
 
 
 @pytest.mark.parametrize("design", DESIGNS["raft"])
@@ -118,7 +117,7 @@ REQUEST = Case("request", "", [at(10, "request", to="n1", command="x=1")], 1_000
 
 def test_any_protocol_is_told_how_far_a_request_gets():
     hint, again = (find_hint(System(Relay, 2, clients=1), REQUEST, stalled=True) for _ in range(2))
-    assert hint == again and hint.suspects[0].function == "Relay.on_job"
+    assert hint == again and hint.places[0].function == "Relay.on_job"
     assert "the Job message to n2" in hint.observations[0] and "never runs" in hint.observations[0]
 
 
@@ -127,7 +126,7 @@ def test_the_code_of_the_course_is_never_named():
 
 
 def test_a_failure_of_the_debugger_costs_only_the_hint(monkeypatch):
-    monkeypatch.setattr(suspects, "record", lambda *_, **__: 1 / 0)
+    monkeypatch.setattr(failing_step, "record", lambda *_, **__: 1 / 0)
     assert find_hint(System(Relay, 2, clients=1), REQUEST) is None
 
 
@@ -135,12 +134,12 @@ def test_a_failure_of_the_debugger_costs_only_the_hint(monkeypatch):
     ("/tmp/ipykernel_7/123.py", ""), ("<ipython-input-3-ab>", ""), (r"C:\course\raft.py", " of raft.py"),
     ("<pair/facts.py>", " of facts.py")])
 def test_a_file_is_named_and_a_cell_is_not(file, ending):
-    assert str(Suspect("vote", file, (3, 5), 0, 3)) == f"`vote`, lines 3 and 5{ending}"
+    assert str(Place("vote", file, 3, 0)) == f"`vote`, line 3{ending}"
 
 
 def named(failed):
     add_hint(failed)
-    return [suspect.function.rpartition(".")[2] for suspect in failed.hint.suspects]
+    return [place.function.rpartition(".")[2] for place in failed.hint.places]
 
 
 @pytest.mark.parametrize(("build", "design", "old", "new", "function"), [
@@ -155,11 +154,11 @@ def test_a_loop_a_failed_start_and_a_missing_result_get_a_hint(monkeypatch, buil
 
 
 @pytest.mark.parametrize(("step", "number", "function"), [
-    ("few messages", 0, "replicate"), ("low latency", 0, "replicate"), ("low latency", 1, "reset_timer")])
+    ("few messages", 0, "on_append_entries"), ("low latency", 0, "replicate"), ("low latency", 1, "reset_timer")])
 def test_a_raft_that_misses_a_target_gets_a_hint(step, number, function):
     with pytest.raises(CheckFailed, match="misses a target") as caught, held_back() as printed:
         judge._measure("whole-raft", load(read("right")), judge.TARGETS[step][number]._replace(most=1), printed, step)
-    assert len(functions := named(caught.value)) == 3 and function in functions
+    assert function in named(caught.value)
 
 
 @pytest.mark.parametrize(("step", "limit"), [
@@ -168,4 +167,4 @@ def test_a_store_that_misses_a_target_gets_a_hint(monkeypatch, step, limit):
     monkeypatch.setattr(targets, limit, 1)
     with pytest.raises(CheckFailed, match="The target") as caught:
         judge_step("store", load(read("q_right") + "\nMyRaft = Store\n"), step)
-    assert len(set(named(caught.value))) == 3
+    assert named(caught.value)

@@ -41,7 +41,9 @@ def own_kernel():
 def graded(exercise, answer, before_check=""):
     source = next(source for source in shipped_sources() if exercise in source.exercises)
     instructor, student = instructor_notebook(source), student_notebook(source)
-    check, *others = [cell for cell in instructor.cells if cell.metadata.get("dslab", {}).get("role") == "check"]
+    checks = [cell for cell in instructor.cells if cell.metadata.get("dslab", {}).get("role") == "check"]
+    check = next(cell for cell in checks if cell.id.startswith(exercise))
+    others = [cell for cell in checks if cell is not check]
     instructor.cells = [cell for cell in instructor.cells if cell not in others]
     check.source = WATCHED_CHECK.format(check=before_check + check.source)
     next(cell for cell in student.cells if cell.id == f"{exercise}-exercise").source = f"OF_THE_HAND_IN = 1\n{answer}"
@@ -59,7 +61,13 @@ def graded(exercise, answer, before_check=""):
 def test_a_failed_check_is_not_traced(exercise, answer, words):
     check = graded(exercise, answer)
     assert check["points"] == 0 and words in check["message"]
-    assert "outside the sandbox" not in check["message"] and "look first" not in check["message"]
+    assert "outside the sandbox" not in check["message"] and "What the run shows" not in check["message"]
+
+
+def test_the_feedback_tells_the_wrong_call_of_its_run():
+    check = graded("raft-vote", "def grant_vote(server, candidate, request):\n    return False")
+    assert "The first wrong decision:\n  At " in check["message"]
+    assert "outside the sandbox" not in check["message"]
 
 
 def test_a_forgotten_breakpoint_is_passed_over():

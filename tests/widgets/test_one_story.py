@@ -17,6 +17,7 @@ from dslab.widgets.checks import hints
 from tests.benchmarks import pointing
 
 pytestmark = pytest.mark.slow
+SAMPLE = {"raft-vote", "paxos-value", "remember-replies"}  # of CI's default run: two functions and a class
 # Checks with real servers have no simulated run, and the two whole builds have tests/debug/test_try_again.py.
 SOURCES = [*pointing.LESSONS, *sorted(pointing.SOURCE.glob("00*.py")), *sorted(pointing.SOURCE.glob("workshops/*.py"))]
 EXERCISES = [
@@ -91,7 +92,12 @@ def try_mutants(exercise, mutants):
     }
 
 
-@pytest.mark.parametrize(("path", "exercise"), EXERCISES, ids=[exercise["name"] for _, exercise in EXERCISES])
+def as_parameter(path, exercise):
+    marks = [pytest.mark.landing] if exercise["name"] in SAMPLE else []
+    return pytest.param(path, exercise, id=exercise["name"], marks=marks)
+
+
+@pytest.mark.parametrize(("path", "exercise"), [as_parameter(path, exercise) for path, exercise in EXERCISES])
 def test_card_and_lab_show_one_case(path, exercise, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     results = pointing.forked(partial(try_mutants, exercise, mutants_of(path, exercise)), pointing.EXERCISE_SECONDS)

@@ -9,12 +9,13 @@ from typing import Any
 
 from dslab.check.exercises import moments
 from dslab.check.exercises.calls import MOST_TRIED, Situation, is_right
-from dslab.check.exercises.feedback import CheckFailed
+from dslab.check.exercises.feedback import CheckFailed, folded
 from dslab.check.exercises.moments import Function
 from dslab.check.exercises.pointer import Trial, TrialSpentError
 from dslab.check.invariants import Verdict
 from dslab.sim import DslabError, Trace
 from dslab.sim.case import Case
+from dslab.sim.feedback import feedback_lines
 
 # Gets a function in the answer's place, a case and a budget of events. Returns the run, and what is wrong with it.
 Judged = Callable[[Function, Case, int], tuple[Trace, Verdict | None]]
@@ -42,6 +43,18 @@ def explain_run(failed: CheckFailed, answer: Function, cluster: Any, runs: Seque
         return moments.accepts(decision, function, call)
 
     failed.trial = Trial(answer, [*calls, *small], accepts)
+
+
+def report_wrong_call(failed: CheckFailed, answer: Function, cluster: Any, judged: Judged) -> None:
+    """Open a graded run at its wrong call, and add that call to the report, which is all that a grader shows."""
+    decision = getattr(cluster, "decision", None)
+    if not decision or not moments.open_at_wrong_call(failed, answer, decision, partial(_same_run, failed, judged)):
+        return
+    given = [fact for fact in failed.details if fact[0] == "Given"]
+    rows = feedback_lines(*given, ("Expected", failed.expected))
+    call = folded("The first wrong decision:", f"  {failed.observed}", *rows)
+    facts, gap, rest = str(failed).partition("\n\n")
+    failed.args = (f"{facts}\n\n{call}{gap}{rest}",)
 
 
 def _same_run(failed: CheckFailed, judged: Judged, function: Function) -> Trace | None:

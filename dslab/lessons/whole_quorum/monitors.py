@@ -5,20 +5,17 @@ It knows no name of a message or an attribute. It gives hints: no mark depends o
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import Any
 
 from dslab.debug.recording import Recording
-from dslab.debug.symptoms import Symptom, deliveries, safety_symptoms, sending, stall_symptoms, steps_in
+from dslab.debug.symptoms import Symptom, deliveries, safety_symptoms, stall_symptoms
 from dslab.programs.workloads import NO_ANSWER
 from dslab.sim import Trace
 from dslab.sim.trace import MessageRecord
 from dslab.sim.wording import listed
 
 from .findings import server_of
-
-COMPARES_SIZE = re.compile(r"[<>]|len\(|sum\(")
 
 
 def monitor(recording: Recording, event: int | None) -> list[Symptom]:
@@ -28,12 +25,7 @@ def monitor(recording: Recording, event: int | None) -> list[Symptom]:
     for completed, sentence in alarms(recording.trace):
         if completed <= event:
             reply = safety_symptoms(recording, completed)[0]
-            conditions = [step for sent in reply.steps for call in sent.stack() for step in call.control
-                          if step.event == reply.event and step is not call.caller]
-            conditions = [step for step in conditions if COMPARES_SIZE.search(step.source)][:1] or conditions[:1]
-            sizes = [step for condition in conditions for step in condition.data
-                     if recording.trace.events[step.event].kind in ("start", "restart")]
-            return [Symptom(reply.event, sentence, conditions + sizes or reply.steps)]
+            return [reply._replace(sentence=sentence)]
     return _wrong_read(recording, event)
 
 
@@ -73,12 +65,12 @@ def _stall(recording: Recording) -> list[Symptom]:
         stage = f"the result. {server} hears from a majority but does not return a result for `{request['command']}`."
     else:
         stage = f"a first quorum. {server} does not hear from a majority while `{request['command']}` is pending."
-    first, *others = stall_symptoms(recording, request["invoked"])
-    return [first._replace(sentence=f"Stage not reached: {stage} {first.sentence}".strip()), *others]
+    first = stall_symptoms(recording, request["invoked"])[0]
+    return [first._replace(sentence=f"Stage not reached: {stage} {first.sentence}".strip())]
 
 
 def _wrong_read(recording: Recording, event: int) -> list[Symptom]:
-    """Follows the value that the read should have seen: who sent it first, who got it, and who erased it."""
+    """Finds the event in which the reading server gets the value that it should have returned, or else its reply."""
     trace, reply = recording.trace, safety_symptoms(recording, event)
     done = [request for request in trace.history if request["completed"] is not None and request["completed"] <= event
             and request["result"] != NO_ANSWER]
@@ -93,24 +85,10 @@ def _wrong_read(recording: Recording, event: int) -> list[Symptom]:
     value, delivered = repr(_value(missed)), deliveries(trace)
     carrying = [number for number, m in delivered.items() if m.target in trace.servers and value in repr(m.fields)]
     reader = server_of(trace, read)
-    replicas = set(trace.servers) - {server_of(trace, missed), reader}
-    erasing = [write.step for write in recording.writes if write.step.node in replicas and write.after
-               and value in (write.before or "") and value not in write.after]
-    erased = [Symptom(step.event, steps=[step]) for step in erasing[-1:]]
     if seen := [number for number in carrying
                 if read["invoked"] < number <= reply[0].event and delivered[number].target == reader]:
-        return [Symptom(seen[0], f"{reader} receives the value {value} during the read but returns a different one."),
-                *erased, *_decisions(recording, read), *sending(recording, carrying[0]), *reply]
-    return [*_decisions(recording, missed), *(erased or map(Symptom, carrying[:1])), *reply]
-
-
-def _decisions(recording: Recording, request: dict[str, Any]) -> list[Symptom]:
-    """The event in which a request's server has done most. Usually its first round ends there."""
-    server = server_of(recording.trace, request)
-    lines = {event: len({step.line for step in steps_in(recording, event) if step.node == server})
-             for event, m in deliveries(recording.trace).items()
-             if request["invoked"] < event < request["completed"] and m.source != request["client"]}
-    return [Symptom(max(lines, key=lines.__getitem__))] if any(lines.values()) else []
+        return [Symptom(seen[0], f"{reader} receives the value {value} during the read but returns a different one.")]
+    return reply
 
 
 def _value(request: dict[str, Any]) -> Any:

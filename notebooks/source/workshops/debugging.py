@@ -129,13 +129,13 @@ dslab.lessons.debugging.judge.judge_repair("sold-twice", Office)
 # %% [markdown] name="seats-steps" tags=["explain"]
 # ### Work back from the symptom
 #
-# The second ticket is the *symptom*: the part that the check can see. The check quotes up to three of your lines, but
-# they are only a guess, so you need evidence.
+# The second ticket is the *symptom*: the part that the check can see. The check quotes the lines that ran in that
+# step, but the mistake may have happened much earlier.
 #
 # The check's lab opens at the symptom. Press *Details* to open its *Code* tab, which shows the lines that ran during
 # one *event*, such as the arrival of a message.
 #
-# 1. Next to *Look here first*, click `on_approved`. The office gives c4 a ticket because a message told it to.
+# 1. Next to *Your code in this step*, click `on_approved`. The office gives c4 a ticket because a message told it to.
 # 2. Click *from bank* above the code to jump to the line that sent this message. Then click *from office*.
 # 3. You are now at c4's request. Click the line with `if`. The value it read appears below it. Should seat A be free
 #    now? Compare `tickets`, at the end of the list of values.
@@ -283,7 +283,7 @@ dslab.lessons.debugging.judge.judge_repair("stuck-queue", Dispatcher)
 # %% [markdown] name="stuck-steps" tags=["explain"]
 # ### Look for what did not happen
 #
-# 1. Open the full report, and read "Where to look first". Which stage does c1's request fail to reach?
+# 1. Open the full report, and read "What the run shows". Which stage does c1's request fail to reach?
 # 2. In the *Code* tab under *Details*, switch on *Whole source*. Find the lines marked "never ran". Which `if` keeps
 #    `Resize` from being sent?
 # 3. Find the "never read" marker. Why would a server write a value that it never reads?

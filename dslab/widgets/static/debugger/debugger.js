@@ -74,10 +74,10 @@ export function createDebuggerView(ctx) {
 
   function hintRow() {
     if (spec.hint?.branch !== store.branch.id) return [];
-    const { sentence, places, label = "Look here first:" } = spec.hint;
+    const { sentence, places } = spec.hint;
     const placeButton = (place, i) => button("link", { key: `place ${i}`, disabled: Boolean(ctx.noKernel), onclick: () => navigation.showPlace(place) }, codePlaceText(place));
-    const why = button("link", { key: "why", "aria-expanded": String(explaining), onclick: () => { explaining = !explaining; draw(); } }, "Why?");
-    return [h(doc, "b", { title: "This is a hint. The mistake may be elsewhere." }, label), ...places.map(placeButton),
+    const why = button("link", { key: "why", "aria-expanded": String(explaining), onclick: () => { explaining = !explaining; draw(); } }, "What the run shows");
+    return [h(doc, "b", {}, "Your code in this step:"), ...places.map(placeButton),
       sentence && why, explaining && h(doc, "span", { tabindex: 0 }, markup(doc, sentence))].filter(Boolean);
   }
 
