@@ -25,7 +25,8 @@ _FILE = "<experiment>"
 # Code that uses any other module may depend on chance, or reach a thread, a socket or a file.
 _PURE_MODULES = {"bisect", "collections", "fractions", "functools", "hashlib", "heapq", "itertools", "math"}
 _PURE_MODULES |= {"operator", "re", "statistics", "string"}
-_SIMULATED = re.compile(r"dslab\.(protocols|sim)\b")
+# The bank of the lesson on tokens only signs and verifies, with a fixed key.
+_SIMULATED = re.compile(r"dslab\.(protocols|sim|lessons\.tokens\.bank)\b")
 _IMPURE_NAMES = {"open", "input", "eval", "exec", "__import__"}
 
 Function = Callable[..., Any]
@@ -129,11 +130,11 @@ class _Experiment:
         wrong = [call for call in self._calls if not self._accepts(self._trial.answer, call)]
         sample = wrong[:: len(wrong) // _MOST_WRONG + 1]
         lines = set()
-        for branch in (node for node in ast.walk(self._module) if isinstance(node, ast.If)):
+        for branch in (node for node in ast.walk(self._module) if isinstance(node, ast.If | ast.IfExp)):
             fixed = {value: self._changed(Edit(branch.test, ast.Constant(value))) for value in (True, False)}
             cures = {self._cure(fixed, call) for call in sample}
             if cures == {True, False}:
-                lines.add(branch.lineno)
+                lines.add(branch.test.lineno)
         return lines
 
     def _cure(self, fixed: dict[bool, Function], call: Any) -> bool | None:

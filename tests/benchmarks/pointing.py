@@ -56,6 +56,8 @@ HEADING = "# ---- exercise: {} (write your answer in this cell) ----\n"
 MARKED = re.compile(r"(?m)^> *(\d+) \| .*?(    \(in .*\))?$")
 RAISES = re.compile(r"Your code stopped here|This loop never ends")
 ENDLESS = re.compile(r"This loop never ends|(did|does) not return")
+# No small change can bring back a whole statement or condition.
+REMOVES = re.compile(r"-> (pass|True|False)$")
 SLOWEST_SHOWN = 10
 VERDICT_SECONDS, EXERCISE_SECONDS = 30, 200
 
@@ -205,7 +207,7 @@ def try_answers(shell, exercise, answers, wanted):
     for cell in exercise["before"]:
         # An answer may need earlier definitions, but none of the labs and experiments, which take long.
         imports = re.findall(r"(?m)^(?:import|from) [^(\n]*(?:\([^)]*\))?", cell)
-        run_cell(shell, cell if re.search(r"(?m)^(class |def |[A-Z_]+ = )", cell) else "\n".join(imports))
+        run_cell(shell, cell if re.search(r"(?m)^(class |def |[A-Z]\w* = )", cell) else "\n".join(imports))
     rows = []
     for answer in answers:
         if sum(row["outcome"] == "fails" for row in rows) < wanted:
@@ -244,7 +246,9 @@ def summarise(rows):
     raising = [row for row in failing if RAISES.search(row["said"])]
     others = [row for row in failing if row not in raising]
     groups = {kind: [row for row in others if row["kind"] == kind] for kind in KINDS}
-    groups |= {"ALL": others, " functions, 3+ lines": list(filter(is_long_function, others)), "exceptions": raising}
+    long = list(filter(is_long_function, others))
+    changed = [row for row in long if not REMOVES.search(row["change"])]
+    groups |= {"ALL": others, " functions, 3+ lines": long, "  without deletions": changed, "exceptions": raising}
     print(f"{'':21}   n  faulty  innocent  no line  CPU s: median, most")
     for name, group in groups.items():
         if group:
@@ -290,6 +294,7 @@ def main():
         summarise([row for file in options.read for row in json.loads(file.read_text("utf-8"))])
         return
     warnings.simplefilter("ignore", SyntaxWarning)
+    sys.path.append(str(ROOT / "notebooks/workshops"))  # some workshops import their questions from there
     shell = InteractiveShell.instance(config=Config(HistoryManager={"enabled": False}))
     run_cell(shell, "import dslab; dslab.verify")
     rows = []

@@ -24,7 +24,7 @@ Arguments = ParamSpec("Arguments")
 Function = Callable[..., Any]
 
 # Python's calls and returns in all repetitions. Unlike a time, this count does not depend on the machine's speed.
-_MOST_STEPS = 3_000_000
+_MOST_STEPS = 7_000_000
 
 
 def repeatable(

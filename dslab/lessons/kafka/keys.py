@@ -12,8 +12,8 @@ from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.calls import Condition, Situation, judged_result
 from dslab.check.exercises.feedback import folded, wrong_answer
 from dslab.check.exercises.printed import held_back
-from dslab.sim import DslabError
 from dslab.check.exercises.repeats import repeatable
+from dslab.sim import DslabError
 from dslab.widgets.checks.report import reporting
 
 Event = dict[str, Any]

@@ -12,10 +12,10 @@ from typing import Any, NamedTuple
 from dslab.check.exercises.answers import not_answered, stub_used
 from dslab.check.exercises.calls import Raised, call_answer, outcome_of
 from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.repeats import repeatable
 from dslab.services import tokens
 from dslab.sim import DslabError
 from dslab.view.words import UNANSWERED
-from dslab.check.exercises.repeats import repeatable
 from dslab.widgets.checks.report import reporting
 
 from .bank import BANK, MINUTE, NOW, log_in
