@@ -62,7 +62,7 @@ def _is_known(argument: object) -> bool:
     if isinstance(argument, str | int | float | range | dict | None):
         return True
     module = getattr(argument, "__module__", None) or getattr(argument, "__name__", "")
-    return module.startswith(("dslab.", "networkx.")) and not isinstance(argument, Iterator)
+    return str(module).startswith(("dslab.", "networkx.")) and not isinstance(argument, Iterator)
 
 
 def _place_of_answer(failed: CheckFailed, arguments: Sequence[Any], answers: int) -> int:
