@@ -40,6 +40,16 @@ def edits_of(function: ast.FunctionDef) -> Iterator[Edit]:
             yield from (Edit(number, ast.BinOp(number, ast.Add(), ast.Constant(step))) for step in (1, -1))
 
 
+def further_edits_of(function: ast.FunctionDef) -> Iterator[Edit]:
+    """Yield the changes that undo rarer slips, such as `=` for `+=`, or a slice from the wrong end."""
+    nodes = [node for statement in function.body for node in ast.walk(statement)]
+    for node in nodes:
+        if isinstance(node, ast.expr | ast.stmt):
+            yield from (Edit(node, new) for new in _other_forms(node))
+        for number in _possible_bounds(node):
+            yield from (Edit(number, ast.BinOp(number, ast.Add(), ast.Constant(step))) for step in (1, -1))
+
+
 def local_names(function: ast.FunctionDef) -> list[str]:
     """Return the parameters and variables of a function, and of those inside it."""
     nodes = list(ast.walk(function))
@@ -103,3 +113,35 @@ def _possible_numbers(node: ast.AST) -> list[ast.expr]:
         case _:
             parts = []
     return [part for part in parts if isinstance(part, ast.Name | ast.Attribute | ast.Call | ast.BinOp)]
+
+
+def _other_forms(node: ast.AST) -> Iterator[Any]:
+    match node:
+        case ast.Assign([ast.Name() | ast.Attribute() | ast.Subscript() as target], value):
+            yield ast.AugAssign(target, ast.Add(), value)
+        case ast.AugAssign(target, _, value):
+            yield ast.Assign([target], value)
+        case ast.Expr(ast.Compare(ast.Name() | ast.Attribute() | ast.Subscript() as left, [ast.Eq()], [value])):
+            stored: Any = _changed(left, ctx=ast.Store())
+            yield ast.Assign([stored], value)
+        case ast.Call(args=[first, second]):
+            yield _changed(node, args=[second, first])
+        case ast.Tuple([first, second]):
+            yield _changed(node, elts=[second, first])
+        case ast.Slice(None, ast.expr() as bound) | ast.Slice(ast.expr() as bound, None):
+            for end in (bound, ast.UnaryOp(ast.USub(), bound)):
+                yield from (_changed(node, lower=end, upper=None), _changed(node, lower=None, upper=end))
+        case ast.Return(ast.Constant(0)):
+            yield ast.Return(None)
+
+
+def _possible_bounds(node: ast.AST) -> list[ast.expr]:
+    """Return the ends of a slice and the right side of an equation. Another operator shifts any other comparison."""
+    match node:
+        case ast.Slice(lower, upper):
+            parts = [lower, upper]
+        case ast.Compare(ops=[ast.Eq() | ast.NotEq()], comparators=[right]):
+            parts = [right]
+        case _:
+            parts = []
+    return [part for part in parts if isinstance(part, ast.Name | ast.Attribute | ast.Call | ast.Subscript)]

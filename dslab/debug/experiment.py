@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from dslab.check.exercises.advice import definitions
 from dslab.check.exercises.pointer import Trial, TrialSpentError
-from dslab.debug.edits import Edit, edits_of, local_names
+from dslab.debug.edits import Edit, edits_of, further_edits_of, local_names
 from dslab.debug.memory import has_memory
 
 # These are counts, which unlike times are the same on every machine.
@@ -22,6 +22,8 @@ _MOST_LINES_IN_CALL = 5_000  # a change can make a loop endless
 _MOST_LINES = 400_000
 _MOST_WRONG = 25  # calls that a condition must explain
 _FILE = "<experiment>"
+_MENDS = "A small change in the marked line would be enough for all the cases that we tried."
+_ERRS = "In each wrong call that we examined, the marked condition went the wrong way."
 # Code that uses any other module may depend on chance, or reach a thread, a socket or a file.
 _PURE_MODULES = {"bisect", "collections", "fractions", "functools", "hashlib", "heapq", "itertools", "math"}
 _PURE_MODULES |= {"operator", "re", "statistics", "string"}
@@ -52,11 +54,12 @@ def single_out(exercise: str, trial: Trial) -> Finding | None:
         return None
     experiment = _Experiment(trial, functions)
     try:
-        lines = experiment.lines_that_mend(edits)
-        reason = "A small change in the marked line would be enough for all the cases that we tried."
+        lines, reason = experiment.lines_that_mend(edits), _MENDS
         if not lines and trial.are_cheap:
-            lines = experiment.conditions_that_err_both_ways()
-            reason = "In each wrong call that we examined, the marked condition went the wrong way."
+            lines, reason = experiment.conditions_that_err_both_ways(), _ERRS
+        if not lines:  # the rarer slips only get what is left of the budget
+            further = [edit for function in functions for edit in further_edits_of(function)]
+            lines, reason = experiment.lines_that_mend(further), _MENDS
     except TrialSpentError:
         return None
     return Finding(trial.answer.__code__.co_filename, lines.pop(), reason) if len(lines) == 1 else None
