@@ -2,12 +2,16 @@
 
 import random
 import sys
+from contextlib import suppress
+from functools import partial
 
 import pytest
 
 import dslab
 from dslab import CheckFailed
 from dslab.check.exercises import repeats
+from dslab.check.exercises.pointer import Trial
+from dslab.debug.experiment import single_out
 from dslab.lessons.tokens import rotation
 from dslab.protocols.chain import steps as chain_steps
 from dslab.widgets.checks import hints
@@ -100,6 +104,36 @@ def test_a_lecturers_own_search_is_never_repeated():
         raise dslab.DslabError("the answer is wrong")
 
     assert failure(dslab.judge_search, run_cell(PLAN)["plan"], search).trial is None
+
+
+def test_a_lecturers_code_is_not_known_inside_a_dictionary_or_a_partial():
+    def search(answer):
+        pass
+
+    assert not repeats._is_known({"search": search})
+    assert not repeats._is_known(partial(rotation.table, search))
+    assert repeats._is_known(partial(rotation.table, cache=5))
+
+
+@pytest.mark.parametrize(
+    ("body", "line"),
+    [
+        ("total = 0|for one in items:|    total = one|return total", "total = one"),
+        ("total = 0|total == sum(items)|return total", "total == sum(items)"),
+        ("return sum(items[3:])", "return sum(items[3:])"),
+    ],
+)
+def test_a_rarer_slip_gets_its_line(body, line):
+    lines = ["def add(items):", *(f"    {part}" for part in body.split("|"))]
+    add = run_cell("\n".join(lines))["add"]
+
+    def accepts(function, items):
+        with suppress(Exception):
+            return function(items) == sum(items)
+        return False
+
+    finding = single_out("repeated", Trial(add, [[3, 5, 11], [2, 7], [4]], accepts))
+    assert lines[finding.line - 1].strip() == line
 
 
 def test_an_answer_that_uses_an_unknown_module_is_not_repeated():

@@ -57,9 +57,11 @@ def _is_known(argument: object) -> bool:
     """Tell whether an argument is plain data or the course's own. A lecturer's code might do anything when repeated."""
     if isinstance(argument, list | tuple) and type(argument).__module__ == "builtins":
         return all(map(_is_known, argument))
+    if isinstance(argument, dict):
+        return _is_known(list(argument.values()))
     if isinstance(argument, partial):
-        return _is_known(argument.func)
-    if isinstance(argument, str | int | float | range | dict | None):
+        return _is_known([argument.func, argument.args, argument.keywords])
+    if isinstance(argument, str | int | float | range | None):
         return True
     module = getattr(argument, "__module__", None) or getattr(argument, "__name__", "")
     return str(module).startswith(("dslab.", "networkx.")) and not isinstance(argument, Iterator)
@@ -67,7 +69,7 @@ def _is_known(argument: object) -> bool:
 
 def _place_of_answer(failed: CheckFailed, arguments: Sequence[Any], answers: int) -> int:
     """Return the position of the function that made the failing call, or else of the first one."""
-    called = getattr(failed.call, "args", (None,))[0]
+    called = next(iter(getattr(failed.call, "args", ())), None)
     return next((place for place in range(1, 1 + answers) if arguments[place] is called), 1)
 
 
