@@ -59,6 +59,6 @@ def _unread_fields(recording: Recording, classes: set[str], read: set[str]) -> I
     """A message none of whose fields is named is probably unpacked, so it does not count."""
     delivered = deliveries(recording.trace)
     for kind, fields in {m.type: m.fields for m in delivered.values() if m.type in classes}.items():
-        if unread := [name for name in fields if name not in read]:
-            if 2 * len(unread) <= len(fields):
-                yield f"No line reads the field `{unread[0]}` of {kind} by name."
+        unread = [name for name in fields if name not in read]
+        if 0 < 2 * len(unread) <= len(fields):
+            yield f"No line reads the field `{unread[0]}` of {kind} by name."

@@ -127,7 +127,7 @@ class _Replay(Simulation):
             if dropped := self.executions.pop(self.oldest, None):
                 self.size -= len(dropped.steps)
                 for step in dropped.steps:      # or later steps would keep their whole past alive
-                    step.id, step.data, step.control, step.writes = -1, (), (), ()
+                    step.id, step.data, step.writes = -1, (), ()
             self.oldest += 1
 
     def _keep(self, event: int, execution: Execution) -> None:

@@ -78,7 +78,7 @@ def effects(recording):
 
 def backward_slice(steps):
     found = set(steps)
-    while earlier := {source for step in found for source in step.data + step.control} - found:
+    while earlier := {source for step in found for source in step.data} - found:
         found |= earlier
     return found
 
@@ -88,7 +88,7 @@ def everything(recording):
         return [step and (step.event, step.index) for step in steps]
 
     return ([(step.id, step.line, step.variables, step.reads, [write[1:] for write in step.writes], step.sends,
-              links(step, *step.data, *step.control)) for step in recording.steps],
+              links(step, *step.data)) for step in recording.steps],
             {number: links(step) for number, step in recording.senders.items()}, recording.never_ran,
             [(links(found.cause), found.before, found.after) for found in recording.executions.values()])
 
