@@ -93,8 +93,10 @@ from dslab.sim import simulate as simulate
 from dslab.sim import title as title
 from dslab.sim import violation as violation
 from dslab.sim.case import at as at
+from dslab.sim.feedback import Condition as Condition
 from dslab.sim.harness import Harness as Harness
 from dslab.sim.network import Latency
+from dslab.sim.specification import Specification as Specification
 from dslab.sim.staging import Texts
 from dslab.sim.threads import Threads as Threads
 from dslab.view.causality import happened_before as happened_before
@@ -106,13 +108,14 @@ from dslab.widgets.finding import show_finding as show_finding
 from dslab.widgets.history import HistoryChart as HistoryChart
 from dslab.widgets.row import Row as Row
 
-__all__ = ["Case", "CheckFailed", "Client", "ClientReply", "ClientRequest", "DslabError", "Exponential", "Finding",
-           "Harness", "HistoryChart", "Lab", "LogNormal", "Network", "Node", "Operation", "Playground", "Prediction",
-           "Row", "Situation", "Staging", "System", "Threads", "Trace", "World", "at", "check_history",
-           "check_repeatable", "check_trace", "every_request_is_answered", "explore", "explore_threads", "failed_lab",
-           "find_failure", "happened_before", "judge_calls", "judge_runs", "judge_schedule", "judge_search",
-           "judge_threads", "linearizable", "message", "minimise", "random_schedule", "show_counterexample",
-           "show_finding", "show_printed", "show_source", "simulate", "start", "title", "verify", "violation"]
+__all__ = ["Case", "CheckFailed", "Client", "ClientReply", "ClientRequest", "Condition", "DslabError", "Exponential",
+           "Finding", "Harness", "HistoryChart", "Lab", "LogNormal", "Network", "Node", "Operation", "Playground",
+           "Prediction", "Row", "Situation", "Specification", "Staging", "System", "Threads", "Trace", "World", "at",
+           "check_history", "check_repeatable", "check_trace", "every_request_is_answered", "explore",
+           "explore_threads", "failed_lab", "find_failure", "happened_before", "judge_calls", "judge_generated",
+           "judge_runs", "judge_schedule", "judge_search", "judge_threads", "linearizable", "message", "minimise",
+           "random_schedule", "show_counterexample", "show_finding", "show_printed", "show_source", "simulate",
+           "start", "title", "verify", "violation"]
 __version__: str
 
 def failed_lab() -> None:
@@ -147,6 +150,29 @@ def judge_calls(name: str, answer: Callable[..., Any], situations: Iterable[tupl
         DslabError: `situations` is empty, or a situation's `arguments` are not a tuple.
 
     The function's printed output is shown only for the failing call, or else for the last one.
+    """
+
+def judge_generated(name: str, answer: Callable[..., Any], specification: Specification, *, seed: int = 0,
+                    first: Iterable[tuple[Any, ...]] = (), right: str = "", minutes: int = 10) -> None:
+    """Checks your answer on generated inputs, and shows the shortest one for which its result is wrong.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
+
+    Args:
+        name: the exercise's id.
+        answer: the student's function, or a class if the specification has `through`.
+        specification: draws the inputs, and knows the right result of each.
+        seed: selects the inputs. Give a hidden check a different seed than the visible one.
+        first: situations with your own stories and questions, as for `judge_calls`. They are tried before the others.
+        right: the text that a student sees after a correct answer.
+        minutes: how many minutes the exercise is expected to take.
+
+    Shows:
+        A message that the answer is right, or that the exercise is not answered yet.
+
+    Raises:
+        CheckFailed: a result is wrong, or the answer raises an exception or does not return. During grading, a missing
+            answer fails too.
     """
 
 def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> None:
@@ -295,9 +321,11 @@ else:
             expected: the right result as plain data, or the class of the exception that the function must raise.
             questions: maps each wrong result, or exception class, to a question that helps the student to find the mistake.
                 A list cannot be a dictionary key, so for such results pass pairs instead, as in `[([1, 2], "Why 2?")]`.
+            harm: takes a wrong result, and returns a sentence that says what would follow from it.
         """
         def __init__(self, story: str, arguments: tuple[Any, ...], expected: Any,
-                     questions: Mapping[Any, str] | Sequence[tuple[Any, str]] = ()) -> None: ...
+                     questions: Mapping[Any, str] | Sequence[tuple[Any, str]] = (),
+                     harm: Callable[[Any], str] | None = None) -> None: ...
 
     class Network(_Network):
         """Describes how every link behaves until a schedule changes it.

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from dslab.sim.feedback import Condition
 from dslab.sim.message import without_numpy
+from dslab.sim.specification import Specification
 
 Cluster = TypeVar("Cluster")
 
@@ -78,6 +79,16 @@ def small_inputs(situations: Callable[[], Iterable[tuple[Any, ...]]],
     def decorate(cluster: Cluster) -> Cluster:
         vars(cluster)["small_inputs"] = situations, through
         vars(cluster)["decision"] = decision
+        return cluster
+
+    return decorate
+
+
+def specified_by(specification: Specification) -> Callable[[Cluster], Cluster]:
+    """Decorates the `cluster` of an exercise, so that `verify` also tries generated inputs, after its runs."""
+
+    def decorate(cluster: Cluster) -> Cluster:
+        vars(cluster)["specification"] = specification
         return cluster
 
     return decorate

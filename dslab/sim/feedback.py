@@ -26,7 +26,18 @@ class Verbatim(Row):
 
 @dataclass(frozen=True)
 class Condition:
-    """Stands in a `Situation` for every result of which `holds` is true; `words` describe them to a student."""
+    """Takes the place of an expected result where several results are right.
+
+    Attributes:
+        holds: takes a result, and returns whether it is right.
+        words: a description of the right results, which a student sees as "Expected".
+
+    Example:
+        >>> from dslab import Condition, judge_calls
+        >>> quorum = Condition(lambda size: 3 <= size <= 5, "a number from 3 to 5")
+        >>> judge_calls("quorum", lambda servers: servers, [("There are five servers.", (5,), quorum)])
+        quorum: right. Your function returned the correct result for every call.
+    """
 
     holds: Callable[[Any], bool]
     words: str = ""

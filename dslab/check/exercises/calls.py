@@ -8,6 +8,7 @@ import random
 import re
 import traceback
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
 from functools import partial, wraps
 from itertools import islice
 from numbers import Real
@@ -55,6 +56,7 @@ class Situation(NamedTuple):
         expected: the right result as plain data, or the class of the exception that the function must raise.
         questions: maps each wrong result, or exception class, to a question that helps the student to find the mistake.
             A list cannot be a dictionary key, so for such results pass pairs instead, as in `[([1, 2], "Why 2?")]`.
+        harm: takes a wrong result, and returns a sentence that says what would follow from it.
 
     Example:
         >>> from dslab import Situation, judge_calls
@@ -75,6 +77,7 @@ class Situation(NamedTuple):
     arguments: tuple[Any, ...]
     expected: Any
     questions: Mapping[Any, str] | Sequence[tuple[Any, str]] = ()
+    harm: Callable[[Any], str] | None = None
 
 
 class Raised(NamedTuple):
@@ -143,7 +146,7 @@ def try_calls(name: str, answer: Callable[..., Any], situations: Iterable[tuple[
 
     With `through`, each call is `through(answer, *arguments)`.
     """
-    called = wraps(answer, ["__name__"], [])(partial(through, answer)) if through else answer
+    called = called_through(answer, through)
     cases = (Situation(*situation) for situation in situations)
     tried: list[Situation] = []
     with held_back(only_failure=True) as printed:
@@ -156,6 +159,11 @@ def try_calls(name: str, answer: Callable[..., Any], situations: Iterable[tuple[
                 failed.trial = Trial(answer, calls, partial(is_right, through=through))
                 raise
             tried.append(case)
+
+
+def called_through(answer: Callable[..., Any], through: Callable[..., Any] | None) -> Callable[..., Any]:
+    """Return a function with the answer's name that calls `through(answer, *arguments)`, or else the answer itself."""
+    return wraps(answer, ["__name__"], [])(partial(through, answer)) if through else answer
 
 
 def is_right(function: Callable[..., Any], case: Situation, through: Callable[..., Any] | None = None) -> bool:
@@ -241,7 +249,7 @@ def _matches(found: Any, wanted: Any) -> bool:
         return _is_exception(wanted) and (isinstance(error, wanted) or error_name(error) == wanted.__name__)
     found, wanted = _plain(found), _plain(wanted)
     if isinstance(wanted, Condition):
-        return wanted.holds(found)
+        return _holds(wanted, found)
     kind = _kind(wanted)
     if _is_exception(wanted) or kind != _kind(found) or (kind is None and type(found) is not type(wanted)):
         return False
@@ -253,6 +261,13 @@ def _matches(found: Any, wanted: Any) -> bool:
         margin = ROUNDING * max(1, abs(wanted))
         return bool(wanted - margin <= found <= wanted + margin)
     return bool(found == wanted)
+
+
+def _holds(condition: Condition, found: Any) -> bool:
+    try:
+        return bool(condition.holds(found))
+    except (TypeError, ValueError, LookupError, AttributeError):  # the result has the wrong form, as None has
+        return False
 
 
 def _shown(value: Any) -> str:
@@ -318,16 +333,32 @@ def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: An
     line = _answer_line(found.error) if isinstance(found, Raised) else None
     expected = f"raises {case.expected.__name__}" if _is_exception(case.expected) else _shown(case.expected)
     call = call_text(answer, case.arguments)
-    rows = [("The call", call), ("Expected", expected), ("Your function", outcome_of(found)), *where(line)]
     outcome = outcome_of(found) if isinstance(found, Raised) else f"returns {outcome_of(found)}"
-    is_short = len(call) <= MAX_IN_SENTENCE and "`" not in call
-    failed = wrong_answer(name, case.story, *((label, Verbatim(value)) for label, value in rows),
-                          question=_question(case, found), answer_line=line,
-                          observed=sentence(f"`{call}` {outcome}" if is_short else f"Your function {outcome}"),
+    is_class = isinstance(getattr(answer, "__wrapped__", None), type)  # nobody calls that, so the story tells the case
+    is_short = not is_class and len(call) <= MAX_IN_SENTENCE and "`" not in call
+    if is_class:
+        rows = [("Expected", expected), ("Your class", outcome_of(found))]
+        observed = f"Your class {outcome}" if isinstance(found, Raised) else f"Your class produces {outcome_of(found)}"
+    else:
+        rows = [("The call", call), ("Expected", expected), ("Your function", outcome_of(found))]
+        observed = f"`{call}` {outcome}" if is_short else f"Your function {outcome}"
+    facts = [(label, Verbatim(value)) for label, value in [*rows, *where(line)]]
+    failed = wrong_answer(name, case.story, *facts, *_harm(case, found), question=_question(case, found),
+                          answer_line=line, observed=sentence(observed),
                           call=partial(call_again, answer, case.arguments, found))
     if is_short:
         failed.details.remove(("The call", call))
     return failed.caused_by(found.error) if isinstance(found, Raised) else failed
+
+
+def _harm(case: Situation, found: Any) -> list[tuple[str, str]]:
+    """Return the row on what a wrong result leads to. A result of the wrong form leads nowhere."""
+    is_comparable = isinstance(case.expected, Condition) or _kind(found) == _kind(case.expected)
+    if case.harm and is_comparable and not isinstance(found, Raised):
+        with suppress(TypeError, ValueError, LookupError, AttributeError):  # its items have the wrong form
+            if harm := case.harm(_plain(found)):
+                return [("What follows", harm)]
+    return []
 
 
 def where(line: tuple[int, str] | None) -> list[tuple[str, str]]:

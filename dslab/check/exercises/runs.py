@@ -15,6 +15,7 @@ from dslab.sim.errors import BudgetError, DeterminismError
 from ..emptiness import note_case, note_empty
 from .answers import not_answered, stub_used
 from .feedback import CheckFailed, folded, without_place, wrong_answer
+from .generated import try_generated
 from .printed import captured, held_back
 from .retry import Attempt, Retry, can_be_shown
 
@@ -27,6 +28,7 @@ class Exercise(Protocol):
     """What `judge_runs` needs; a module such as `lost_requests.steps` has it.
 
     It may also have `SENDING`, its own question for an answer that fails to send a message;
+    `SPECIFICATION`, whose generated inputs are tried on the class after the runs;
     `NOUN`, its word for an answer that is not a server;
     `judge_beginning(trace, events)`, which finds a wrong step that explains a later exception;
     `judge_exception(trace, told)`, which has its own lines for an exception in the last event, or none; and
@@ -91,6 +93,11 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
                 raise attempt.failure
             if number < len(exercise.CASES):  # random faults may miss
                 note_case(case, attempt.trace())
+    if specification := getattr(exercise, "SPECIFICATION", None):
+        try:
+            try_generated(name, answer, specification, [case.seed for case in cases])
+        except NotImplementedError as error:
+            return not_answered(name, minutes, stub_used(error, answer))
     return folded(f"{name}: right. {exercise.RIGHT}")
 
 

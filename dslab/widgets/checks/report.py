@@ -12,6 +12,7 @@ from dslab.check.exercises import (
     answers,
     break_it,
     calls,
+    generated,
     laws,
     runs,
     searched,
@@ -57,6 +58,7 @@ def reporting(check: Callable[Arguments, str]) -> Callable[Arguments, None]:
 verify = reporting(answers.verify)
 judge_schedule = reporting(break_it.judge_schedule)
 judge_calls = reporting(calls.judge_calls)
+judge_generated = reporting(generated.judge_generated)
 judge_runs = reporting(repeatable(runs.judge_runs))
 judge_threads = reporting(threads.judge_threads)
 judge_search = reporting(repeatable(searched.judge_search))
