@@ -7,6 +7,7 @@ from random import Random
 from typing import Any
 
 from dslab.check.exercises.calls import Condition, Raised, Situation, call_answer, outcome_of
+from dslab.sim.specification import Specification
 from dslab.view.words import UNANSWERED
 from dslab.widgets.charts.chart import Chart
 
@@ -37,11 +38,14 @@ def _is_list(found: object) -> bool:
     return isinstance(found, list | tuple | set | frozenset) and all(isinstance(one, str) for one in found)
 
 
+def _exactly(ids: Iterable[str]) -> Condition:
+    wanted = sorted(ids)
+    return Condition(lambda found: _is_list(found) and sorted(set(found)) == wanted, repr(wanted))
+
+
 def _case(story: str, issued: list[dict[str, Any]], logouts: list[Logout], now: int, ids: Iterable[str],
           question: str) -> Situation:
-    wanted = sorted(ids)
-    return Situation(story, (issued, logouts, now),
-                     Condition(lambda found: _is_list(found) and sorted(set(found)) == wanted, repr(wanted)),
+    return Situation(story, (issued, logouts, now), _exactly(ids),
                      [(Condition(_is_list), question),
                       (Condition(lambda found: found is not None), "Does your list contain only ids, such as 't1'?")])
 
@@ -78,27 +82,65 @@ CASES = [
 ]
 
 
+def _draw_history(random: Random) -> tuple[list[dict[str, Any]], list[Logout], int]:
+    """Draws logins and logouts at round times, so that some share a second and `now` often falls on a limit."""
+    users = random.sample(["Ann", "Anna", "Bob"], random.randint(1, 3))
+    issued: list[dict[str, Any]] = []
+    logouts: list[Logout] = []
+    time = 0
+    for _ in range(random.randint(0, 8)):
+        user = random.choice(users)
+        own_ids = [token["jti"] for token in issued if token["sub"] == user]
+        if own_ids and random.random() < 0.5:
+            jti = random.choice([None, random.choice(own_ids)])
+            logouts.append((time, user, jti))
+        else:
+            jti = f"t{len(issued) + 8}"  # ids such as t9 and t10 do not sort by age
+            lifetime = random.choice([60, 120, 600, 3_600])
+            issued.append(_token(jti, user, time, lifetime))
+        time += random.choice([0, 60, 60, 120, 600])
+    return issued, logouts, time + random.choice([0, 1, 59, 60])
+
+
+def _denied_ids(issued: list[dict[str, Any]], logouts: list[Logout], now: int) -> set[str]:
+    revoked = set()
+    for time, user, jti in logouts:
+        if jti is None:
+            revoked |= {token["jti"] for token in issued if token["sub"] == user and token["iat"] <= time}
+        else:
+            revoked.add(jti)
+    unexpired = {token["jti"] for token in issued if now - BEHIND < token["exp"]}
+    return revoked & unexpired
+
+
+def _harm(issued: list[dict[str, Any]], logouts: list[Logout], now: int, found: Any) -> str:
+    if not _is_list(found):
+        return ""
+    denied = _denied_ids(issued, logouts, now)
+    if missing := denied - set(found):
+        return f"The bank may still accept {min(missing)}, although it has been revoked."
+    needless = [token for token in issued if token["jti"] in set(found) - denied]
+    for token in needless:
+        if now - BEHIND < token["exp"]:
+            return f"The bank refuses {token['sub']}'s token {token['jti']}, although no logout has revoked it."
+    if needless:
+        return f"The list is longer than necessary, because the bank already refuses {needless[0]['jti']} as expired."
+    return ""
+
+
+SPECIFICATION = Specification(
+    _draw_history,
+    lambda issued, logouts, now: _exactly(_denied_ids(issued, logouts, now)),
+    draws=100,
+    story=lambda *_: "Users log in and out.",
+    harm=_harm,
+)
+
+
 def random_cases(seeds: Iterable[int]) -> list[Situation]:
-    """Three users log in and out, one after the other. Nothing happens at the very second of a limit."""
-    cases = []
-    for seed in seeds:
-        random = Random(f"logouts/{seed}")
-        issued: list[dict[str, Any]] = []
-        logouts: list[Logout] = []
-        ended: list[dict[str, Any]] = []
-        for time in range(0, 600, 50):
-            user = random.choice(["Ann", "Bob", "Eve"])
-            own = [one for one in issued if one["sub"] == user]
-            if not own or random.random() < 0.5:
-                issued.append(_token(f"t{time}", user, time, random.choice([200, 600, 900])))
-            else:
-                named = random.choice([None, *own])
-                logouts.append((time, user, named["jti"] if named else None))
-                ended += [named] if named else own
-        now = random.randrange(601, 1_001, 2)
-        ids = {one["jti"] for one in ended if now - BEHIND < one["exp"]}
-        cases.append(_case("Three users log in and out.", issued, logouts, now, ids, "Which token differs, and why?"))
-    return cases
+    """Returns one generated situation per seed. The hidden checks of earlier editions call this function."""
+    single = SPECIFICATION._replace(draws=1)
+    return [Situation(*single.situations(seed)[0]) for seed in seeds]
 
 
 def show_list(deny_list: Callable[..., Any]) -> Chart | None:

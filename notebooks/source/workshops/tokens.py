@@ -471,13 +471,13 @@ def deny_list(issued, logouts, now):
 # %% name="deny-tokens-check" tags=["check"] points=4 title="Lists exactly the tokens that the bank must refuse"
 import dslab
 
-dslab.judge_calls("deny-tokens", deny_list, dslab_logout.CASES, right=dslab_logout.RIGHT, minutes=15)
+dslab.judge_generated("deny-tokens", deny_list, dslab_logout.SPECIFICATION, first=dslab_logout.CASES,
+                      right=dslab_logout.RIGHT, minutes=15)
 
 # %% name="deny-tokens-hidden" tags=["hidden"] points=1 title="Does so in cases you have not seen"
-import builtins
 import dslab
 
-dslab.judge_calls("deny-tokens", deny_list, dslab_logout.random_cases(builtins.range(8100, 8130)))
+dslab.judge_generated("deny-tokens", deny_list, dslab_logout.SPECIFICATION, seed=8100)
 
 # %% [markdown] name="logout-own-task" tags=["play"]
 # ### A lost phone
