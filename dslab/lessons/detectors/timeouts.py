@@ -11,6 +11,7 @@ from typing import Any
 from dslab.check.exercises.answers import not_answered, stub_used
 from dslab.check.exercises.calls import Condition, Situation, call_again, judged_result, try_calls
 from dslab.check.exercises.feedback import folded, wrong_answer
+from dslab.check.exercises.generated import try_generated
 from dslab.check.exercises.printed import Printed, held_back
 from dslab.protocols.failover.heartbeats import LEARNING, MEMORY
 from dslab.sim.system import A_DAY
@@ -46,6 +47,7 @@ def judge_timeouts(name: str, answer: Callable[[list[int]], float], steps: Modul
     """
     if not callable(answer):
         raise wrong_answer(name, "the answer must be a function. Define it with `def`, as in the original cell.")
+    seeds = list(seeds)
     with held_back() as printed:
         try:
             for seed in seeds:
@@ -54,6 +56,9 @@ def judge_timeouts(name: str, answer: Callable[[list[int]], float], steps: Modul
             return not_answered(name, minutes, stub_used(error, answer))
     try_calls(name, answer, getattr(steps, "busy_calls", list)())
     try_calls(name, answer, getattr(steps, "calm_calls", list)())
+    if None in seeds:  # a check with other seeds is hidden, and forgives a rule that barely misses
+        for specification in getattr(steps, "specifications", list)():
+            try_generated(name, answer, specification, seed=0)
     return folded(f"{name}: right. {steps.RIGHT}")
 
 

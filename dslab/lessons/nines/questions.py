@@ -101,6 +101,8 @@ SOME_OF_MANY = [
     Situation("One server is always up, and one is always down.", ((2, [1.0, 0.0, 0.6]),), 0.6, [
         (ZeroDivisionError, "A probability may be 0 or 1. Can you compute each case without dividing?")]),
     *_small_groups(0.0, 0.5, 1.0),
+    Situation("A group needs three of its six servers.", ((3, [0.95, 0.6, 0.85, 0.6, 0.3, 0.75]),), 0.9344475),
+    Situation("A group needs seven of its twelve servers.", ((7, [0.8, 0.5, 0.7] * 4),), 0.83123241),
 ]
 
 GROUPS_OF_GROUPS = [
@@ -112,4 +114,5 @@ GROUPS_OF_GROUPS = [
                   (TypeError, "Groups can be nested to any depth. Can your function call itself?")]),
     Situation("A group has only one part.", ((1, [(1, [0.7])]),), 0.7, [_NESTED]),
     *_small_groups((2, [1.0, 0.0]), (2, [0.5, 0.5, 0.5]), (1, [0.0, 1.0])),
+    Situation("Groups are nested four deep.", ((2, [(1, [(2, [(1, [0.3, 0.4]), 0.9, 0.6]), 0.2]), 0.97]),), 0.8020736),
 ]

@@ -1,14 +1,17 @@
-"""The chat with a student's rule for showing a message, and the situations for `judge_calls` that judge it."""
+"""The chat with a student's rule for showing a message, and the situations that judge it."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from itertools import permutations, product
+from itertools import permutations
+from random import Random
+from types import SimpleNamespace
 from typing import Any
 
 from dslab.protocols import chat
 from dslab.sim import System, simulate
 from dslab.sim.case import at
+from dslab.sim.specification import Specification
 
 from ..returned import yes_or_no
 from .cases import BUSY
@@ -35,7 +38,7 @@ def arrivals(*seeds: int) -> list[tuple[Any, ...]]:
     """Returns the test cases for your delivery rule, one for each message that could arrive next in a sample chat.
 
     Args:
-        seeds: each seed produces one random chat. Without seeds, the cases come from simple chats and small clocks.
+        seeds: each seed produces one random chat. Without seeds, the cases come from simple chats.
     """
     runs: list[Any] = [(cluster(script=chat.cases.random_script(seed, 10), latency=(5, 300)), seed, ())
                        for seed in seeds]
@@ -48,8 +51,7 @@ def arrivals(*seeds: int) -> list[tuple[Any, ...]]:
         for world in simulate(system, seed=seed, schedule=schedule).states():
             for situation in _next_arrivals(world):
                 found.setdefault(repr(situation[1]), situation)
-    small = [] if seeds else [situation for situation in _small_clocks() if repr(situation[1]) not in found]
-    return sorted(found.values(), key=_size) + sorted(small, key=_size)
+    return sorted(found.values(), key=_size)
 
 
 def _size(situation: tuple[Any, ...]) -> int:
@@ -57,15 +59,37 @@ def _size(situation: tuple[Any, ...]) -> int:
     return int(sum(clock) + sum(stamp))
 
 
-def _small_clocks() -> Iterator[tuple[Any, ...]]:
-    """Each pair of windows with up to three messages. No author has more of the receiver's than the receiver."""
-    windows = [list(counts) for counts in product(range(4), repeat=3) if sum(counts) <= 3]
-    for clock, author, stamp in product(windows, range(3), windows):
-        unseen = [max(0, theirs - mine) for mine, theirs in zip(clock, stamp, strict=True)]
-        if unseen[author] and 0 in unseen:
-            story = f"A message from {chat.PEERS[author]} arrives at {chat.PEERS[unseen.index(0)]}."
-            question = "Which of the messages counted in the stamp are not in this window yet?"
-            yield story, (clock, author, stamp), sum(unseen) == 1, dict.fromkeys((False, True), question)
+def _draw_arrival(random: Random) -> tuple[list[int], int, list[int]]:
+    receiver, author, third = random.sample(range(3), 3)
+    most = random.choice((1, 3, 12))
+    clock = [random.randint(0, most) for _ in range(3)]
+    stamp = [random.randint(0, count) for count in clock]
+    stamp[author] = clock[author] + random.choice((1, 1, 1, 2, 3))
+    # Only the third peer's entry may be ahead too: nobody has seen more of the receiver's messages than the receiver.
+    if random.random() < 0.4:
+        stamp[third] = clock[third] + random.randint(1, 2)
+    if random.random() < 0.5:
+        stamp[receiver] = clock[receiver]
+    return clock, author, stamp
+
+
+def _is_ready(clock: list[int], author: int, stamp: list[int]) -> bool:
+    peer: Any = SimpleNamespace(clock=clock)
+    return Peer.ready(peer, stamp, author)
+
+
+def _story(clock: list[int], author: int, stamp: list[int]) -> str:
+    return f"A message from {chat.PEERS[author]} with the stamp {stamp} arrives at a peer whose clock is {clock}."
+
+
+def _harm(clock: list[int], author: int, stamp: list[int], is_shown: bool) -> str:
+    if is_shown:
+        return (f"The message appears before one that was already in {chat.PEERS[author]}'s window, so an answer can "
+                "appear above its question.")
+    return "The message waits although nothing is missing. If no other message arrives, it is never shown."
+
+
+SPECIFICATION = Specification(_draw_arrival, _is_ready, draws=150, story=_story, harm=_harm)
 
 
 def _recast(script: tuple[chat.Cue, ...], names: tuple[str, ...]) -> tuple[chat.Cue, ...]:

@@ -7,6 +7,7 @@ and "recovered" no rule that remembers a long gap for ever.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 from itertools import product
 from numbers import Real
 from random import Random
@@ -15,6 +16,7 @@ from typing import Any, NamedTuple
 from dslab.protocols.failover.heartbeats import LEARNING, MEMORY, Recording
 from dslab.sim.case import at
 from dslab.sim.feedback import Condition, feedback_lines
+from dslab.sim.specification import Specification
 
 from .recordings import record
 
@@ -113,17 +115,64 @@ def calm_calls() -> Iterator[tuple[Any, ...]]:
         yield _call(name, [RHYTHMS[name].every + number % 3 - 1 for number in range(length)], slower)
 
 
-def _call(name: str, gaps: list[int], slower: int) -> tuple[Any, ...]:
-    gaps = [gap * slower for gap in gaps]
-    following, limit = max(gaps[-LEARNING:]) * 6 // 5, RHYTHMS[name].limit * slower
-    expected = Condition(lambda ms: isinstance(ms, Real) and following <= round(float(ms), 6) <= limit,
-                         f"from {following} to {limit} ms")
-    too_short = Condition(lambda ms: isinstance(ms, Real) and ms < following)
-    question = "The next gap can be 20% longer than the longest of the last ten. How much margin do you leave?"
+def specifications() -> Iterator[Specification]:
+    """Yields the whole range of each primary in the task's table, of which a recording is only one example."""
+    for slower, name in product((1, 2), RHYTHMS):
+        yield Specification(
+            partial(_draw_gaps, name, slower),
+            partial(_allowed_timeouts, name, slower),
+            draws=30 if name == "busy" else 8,
+            story=partial(_story, name, slower),
+            harm=_harm,
+        )
+
+
+def _draw_gaps(name: str, slower: int, random: Random) -> tuple[list[int]]:
+    rhythm = RHYTHMS[name]
+    calm = random.choice((CALM, random.randint(CALM, MEMORY - LEARNING))) if name == "recovered" else 0
+    length = random.choice((calm + LEARNING, random.randint(calm + LEARNING, MEMORY)))
+    gaps = [rhythm.every + random.randint(-rhythm.jitter, rhythm.jitter) for _ in range(length)]
+    if rhythm.stalls:
+        period = random.choice((3, 5, LEARNING, LEARNING))
+        newest = length - calm - 1 - random.randrange(1 if calm else period)
+        usual = random.choice((400, 450, 500))
+        for place in range(newest % period, newest, period):
+            gaps[place] = usual
+        gaps[newest] = random.choice((400, 450, 500))
+    return ([gap * slower for gap in gaps],)
+
+
+def _longest_next(gaps: list[int]) -> int:
+    return max(gaps[-LEARNING:]) * 6 // 5
+
+
+def _allowed_timeouts(name: str, slower: int, gaps: list[int]) -> Condition:
+    following, limit = _longest_next(gaps), RHYTHMS[name].limit * slower
+    return Condition(lambda ms: isinstance(ms, Real) and following <= round(float(ms), 6) <= limit,
+                     f"from {following} to {limit} ms")
+
+
+def _story(name: str, slower: int, gaps: list[int]) -> str:
     story = f"The backup has seen {len(gaps)} gaps between heartbeats from the {name} primary."
     if slower > 1:
         story += f" All gaps are {slower} times as long as in the table."
-    return story, (gaps,), expected, [(too_short, question)]
+    return story
+
+
+def _harm(gaps: list[int], timeout: float) -> str:
+    following = _longest_next(gaps)
+    if timeout < following:
+        return f"The next gap can last {following} ms, and then the backup takes over from a running primary."
+    return "If the primary crashes now, its clients wait longer than the limit allows."
+
+
+def _call(name: str, gaps: list[int], slower: int) -> tuple[Any, ...]:
+    gaps = [gap * slower for gap in gaps]
+    following = _longest_next(gaps)
+    too_short = Condition(lambda ms: isinstance(ms, Real) and ms < following)
+    question = "The next gap can be 20% longer than the longest of the last ten. How much margin do you leave?"
+    expected = _allowed_timeouts(name, slower, gaps)
+    return _story(name, slower, gaps), (gaps,), expected, [(too_short, question)], partial(_harm, gaps)
 
 
 def _too_short(gaps: list[int], timeout: float, following: int) -> str:

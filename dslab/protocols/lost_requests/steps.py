@@ -69,6 +69,9 @@ CASES = (
     _case("similar-names", 'c11 sent "add 5". Then c1 sent "add 1" eleven times. No message was lost.',
           [_add(0, "c11", 5), *(_add(150, "c1", 1) for _ in range(11))],
           "Which keys do request 1 of c11 and request 11 of c1 have in your table?", clients=11),
+    _case("reply-zero", 'c1 sent "add 0", and the reply was lost. Then c2 sent "add 1", and c1 sent its request again.',
+          [_add(0, "c1", 0), *_REPLY_LOST[len(ADD):], _add(150, "c2", 1)],
+          "The first reply to c1 was 0. How does your server tell a stored 0 from a missing reply?", clients=2),
 )
 
 

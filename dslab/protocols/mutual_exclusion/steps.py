@@ -1,27 +1,53 @@
 """The exercise of part 2.7. Each situation can occur in a run, so that every correct rule passes."""
 
-from collections.abc import Callable, Iterator
-from itertools import combinations, product
+from collections.abc import Callable
+from random import Random
 from typing import Any
 
 from dslab.protocols.returned import yes_or_no
 from dslab.sim import System
+from dslab.sim.specification import Specification
 
 from .protocol import Server, Stamp, cluster
 
 
-def _small_requests() -> Iterator[tuple[Any, ...]]:
-    """A server has only ever entered with a request that is smaller than any which arrives later."""
-    questions = dict.fromkeys((False, True), "Which request is the smaller one, and does that matter in this state?")
-    for small, large in combinations(product(range(4), ("n1", "n10", "n2")), 2):
-        if small[1] == large[1] or large[0] == 0:
-            continue
-        yield f"{small[1]} does not want the lock.", ("released", small, large), False, questions
-        if small[0] > 0:
-            yield f"{small[1]} is in the critical section.", ("held", small, large), True, questions
-            yield "Both servers are waiting. Names are compared as strings.", ("wanted", small, large), True, questions
-            yield "Both servers are waiting. Names are compared as strings.", ("wanted", large, small), False, questions
+def _draw_requests(random: Random) -> tuple[str, Stamp, Stamp]:
+    state = random.choice(("released", "held", "wanted", "wanted"))
+    own_name, other_name = random.sample(("n1", "n2", "n3", "n10"), 2)
+    lowest = random.choice((1, 1, 8, 98))  # close timestamps, so that they tie or differ in their number of digits
+    mine = (lowest + random.randrange(3), own_name)
+    theirs = (lowest + random.choice((0, 1, 2, 11)), other_name)
+    if state == "wanted":
+        return state, mine, theirs
+    if state == "released" and random.random() < 0.3:
+        return state, (0, own_name), theirs
+    # A server has only ever entered with a request that is smaller than any which arrives later.
+    return state, min(mine, theirs), max(mine, theirs)
 
+
+def _must_defer(state: str, mine: Stamp, theirs: Stamp) -> bool:
+    server: Any = None  # the rule reads only its arguments
+    return Server.should_defer(server, state, mine, theirs)
+
+
+def _story(state: str, mine: Stamp, theirs: Stamp) -> str:
+    if state == "released":
+        return f"{mine[1]} does not want the lock."
+    if state == "held":
+        return f"{mine[1]} is in the critical section."
+    return "Both servers are waiting. Names are compared as strings."
+
+
+def _harm(state: str, mine: Stamp, theirs: Stamp, is_deferred: bool) -> str:
+    server, rival = mine[1], theirs[1]
+    if not is_deferred:
+        return f"{rival} no longer waits for {server}, so both can be in the critical section at the same time."
+    if state == "released":
+        return f"{server} sends deferred replies only when it leaves the critical section, so {rival} may wait forever."
+    return f"{rival} has the smaller request and must defer too, so each server waits for the other forever."
+
+
+SPECIFICATION = Specification(_draw_requests, _must_defer, draws=100, story=_story, harm=_harm)
 
 DEFER = [
     ("n1 has never asked for the lock.", ("released", (0, "n1"), (1, "n2")), False,
@@ -38,7 +64,6 @@ DEFER = [
      {True: "If both defer, neither enters. Which of the two has to give way?"}),
     ("n1 has left the critical section.", ("released", (1, "n1"), (6, "n3")), False,
      {True: "Does n1's old request still compete for the lock?"}),
-    *_small_requests(),
 ]
 
 

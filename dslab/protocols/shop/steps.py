@@ -33,7 +33,7 @@ def calls() -> Iterator[tuple[str, tuple[Any, ...], str]]:
         action, seat = parsed(command)
         story = f'{client} sends "{command}".'
         yield story, (client, action, seat, owners, False), f'{replies[action]}, "ask" or "refuse"'
-        if not owners.get(seat or ""):      # otherwise a right answer need not expect a second call
+        if not owners.get(seat or ""):      # `small_calls` judges a second call for a sold seat
             yield (f"{story} No majority has answered, and the server cannot ask again.",
                    (client, action, seat, owners, True), f'{replies[action]} or "refuse"')
 
@@ -56,14 +56,24 @@ def small_calls() -> Iterator[tuple[Any, ...]]:
             action, seat = parsed(command)
             reply = result_of(client, command, sold)
             if seat in sold:
-                by_waited = {False: [reply], True: [reply, REFUSE]}     # a sale can arrive during the wait
+                by_waited = {False: [reply], True: [reply]}     # a sale can arrive during the wait
             elif size == len(SEATS):        # an empty list can't be stale
-                by_waited = {False: [ASK, reply]}
+                by_waited = {False: [ASK, reply], True: [reply]}
             else:
                 by_waited = {False: [ASK], True: [REFUSE if seat else reply]}
             for waited, results in by_waited.items():
-                yield (f'{client} sends "{command}".', (client, action, seat, dict.fromkeys(SEATS) | sold, waited),
-                       Condition(partial(_is_among, results), " or ".join(map(repr, results))))
+                story = f'{client} sends "{command}".'
+                if waited:
+                    story += " No majority has answered, and `owners` is what the replica shows after the wait."
+                arguments = client, action, seat, dict.fromkeys(SEATS) | sold, waited
+                expected = Condition(partial(_is_among, results), " or ".join(map(repr, results)))
+                yield story, arguments, expected, (), partial(_harm, seat in sold)
+
+
+def _harm(is_sold: bool, found: Any) -> str:
+    if is_sold and found == REFUSE:
+        return "The client gets no answer, although the replica shows a sale, which is final."
+    return ""
 
 
 def _is_among(results: list[Any], found: Any) -> bool:

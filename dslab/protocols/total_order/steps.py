@@ -1,29 +1,55 @@
 """The exercise of part 2.6: a student's function says which updates to deliver."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from copy import deepcopy
-from itertools import combinations, permutations, product
+from random import Random
+from types import SimpleNamespace
 from typing import Any
 
 from dslab.sim import System
+from dslab.sim.specification import Specification
 
 from .protocol import Entry, Server, cluster
 
 
-def _small_queues() -> Iterator[tuple[Any, ...]]:
-    """Each queue of up to three updates at n3. Timestamps are even, so no name decides whether an update is stable."""
-    updates: list[list[Any]] = [[2, "n1", "+5"], [2, "n2", "+1"], [2, "n3", "+5"], [4, "n1", "+1"], [4, "n2", "+5"]]
-    # A table in place of the rule, because students can read this code.
-    expected = {(2, 2): updates[:3], (2, 4): updates[:3], (4, 2): updates[:3], (4, 4): updates}
-    for size, first, second in product((1, 2, 3), (0, 2, 4), (0, 2, 4)):
-        heard = {"n1": first, "n2": second}
-        arrived = [[stamp, sender, change] for stamp, sender, change in updates if heard.get(sender, 2) >= stamp]
-        for queue in permutations(arrived, size):
-            # Links keep their order, and the clock of n3 is ahead of all that it has received.
-            if all(early[0] < late[0] for early, late in combinations(queue, 2) if late[1] in (early[1], "n3")):
-                stable = [update for update in expected.get((first, second), []) if update in queue]
-                yield "Each of these updates waits at n3 until it can be delivered.", (list(queue), heard), stable, []
+def _draw_queue(random: Random) -> tuple[list[Entry], dict[str, int]]:
+    """Lets a server send and receive for a while. Timestamps are even, so no name decides what is stable."""
+    servers = [f"n{number}" for number in range(1, random.randint(2, 5) + 1)]
+    own_name = random.choice(servers)
+    latest = dict.fromkeys(servers, random.choice((0, 0, 6, 96)))
+    queue: list[Any] = []
+    for sender in random.choices(servers, k=random.randint(1, 3 * len(servers))):
+        # Links keep their order, and the server's own clock is ahead of all that it has received.
+        previous = max(latest.values()) if sender == own_name else latest[sender]
+        latest[sender] = previous + random.choice((2, 2, 4))
+        is_update = random.random() < 0.6  # otherwise an acknowledgement
+        if is_update:
+            queue.append([latest[sender], sender, random.choice(("+5", "+1", "×2"))])
+    del latest[own_name]
+    return queue, latest
 
+
+def _stable_updates(queue: list[Entry], heard: dict[str, int]) -> list[Entry]:
+    server: Any = SimpleNamespace(queue=sorted(queue), heard=heard)
+    return Server.stable(server)
+
+
+def _story(queue: list[Entry], heard: dict[str, int]) -> str:
+    return f"Each of these updates waits at one of {len(heard) + 1} servers until it can be delivered."
+
+
+def _harm(queue: list[Entry], heard: dict[str, int], delivered: list[Entry]) -> str:
+    stable = _stable_updates(queue, heard)
+    if any(update not in queue or delivered.count(update) > 1 for update in delivered):
+        return ""
+    if any(update not in stable for update in delivered):
+        return "An update is delivered before it is stable. If an earlier one still arrives, the servers disagree."
+    if delivered == stable[:len(delivered)]:
+        return "A stable update stays in the queue. If no further message arrives, it is never delivered."
+    return "The updates are not delivered in timestamp order, so this server can disagree with the others."
+
+
+SPECIFICATION = Specification(_draw_queue, _stable_updates, draws=150, story=_story, harm=_harm)
 
 ADD, DOUBLE, TAKE, OWN = [2, "n1", "+50"], [2, "n2", "×2"], [5, "n1", "-30"], [11, "n3", "+20"]
 WHOLE = "Do you return each update as a complete list, exactly as it appears in the queue?"
@@ -49,7 +75,6 @@ SITUATIONS = [
     ("Both other servers have acknowledged n3's update.", ([TAKE, OWN], {"n1": 12, "n2": 12}), [TAKE, OWN],
      [([OWN, TAKE], "Do you compare the timestamps as numbers?"), ([TAKE], "When does n3 deliver its own update?")]),
     ("The queue is empty.", ([], {"n1": 3, "n2": 3}), [], [(IndexError, "Does an empty queue have a first update?")]),
-    *_small_queues(),
 ]
 
 

@@ -250,12 +250,14 @@ def may_show(clock, author, stamp):
 
 # %% name="hold-back-check" tags=["check"] points=3 title="A message waits for exactly what its author had seen"
 import dslab
-dslab.judge_calls("hold-back", may_show, dslab.causal_delivery.steps.arrivals(), minutes=15,
-                  right="Each message waited for all that its author had seen, and for nothing else.")
+dslab.judge_generated("hold-back", may_show, dslab.causal_delivery.steps.SPECIFICATION,
+                      first=dslab.causal_delivery.steps.arrivals(), minutes=15,
+                      right="Each message waited for all that its author had seen, and for nothing else.")
 
 # %% name="hold-back-hidden" tags=["hidden"] points=1 title="The same holds in chats that you have not seen"
 import dslab
-dslab.judge_calls("hold-back", may_show, dslab.causal_delivery.steps.arrivals(51, 52, 53, 54))
+dslab.judge_generated("hold-back", may_show, dslab.causal_delivery.steps.SPECIFICATION, seed=53,
+                      first=dslab.causal_delivery.steps.arrivals(51, 52))
 
 # %% [markdown] name="causal-own-task" tags=["play"]
 # ### Your own chat

@@ -233,13 +233,9 @@ dslab.judge_calls("count-the-nines", availability, dslab_nines.GROUPS_OF_GROUPS,
 
 # %% name="count-the-nines-hidden" tags=["hidden"] points=1 title="Computes designs that you have not seen"
 import dslab
+import nines_designs as dslab_nines_designs
 
-dslab.judge_calls("count-the-nines", availability, [
-    ("A group needs three of six servers.", ((3, [0.95, 0.6, 0.85, 0.6, 0.3, 0.75]),), 0.9344475),
-    ("A group needs seven of twelve servers.", ((7, [0.8, 0.5, 0.7] * 4),), 0.83123241),
-    ("Two parts are equal.", ((2, [(1, [0.6, 0.7]), (1, [0.6, 0.7]), (3, [0.9, 0.8, 1.0, 0.4]), 0.0]),), 0.9484288),
-    ("Groups lie four deep.", ((2, [(1, [(2, [(1, [0.3, 0.4]), 0.9, 0.6]), 0.2]), 0.97]),), 0.8020736),
-])
+dslab.judge_generated("count-the-nines", availability, dslab_nines_designs.SPECIFICATION, seed=1001)
 
 # %% [markdown] name="nines-own-task" tags=["play"]
 # ### Your function against random crashes

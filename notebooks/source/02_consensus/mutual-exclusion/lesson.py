@@ -120,24 +120,14 @@ def should_defer(state, mine, theirs):
 # %% name="defer-a-reply-check" tags=["check"] points=3 title="Defers exactly the requests that must wait"
 import dslab
 
-dslab.judge_calls("defer-a-reply", should_defer, dslab.mutual_exclusion.steps.DEFER,
-                  right="Of two rivals, exactly one gives way.", minutes=10)
+dslab.judge_generated("defer-a-reply", should_defer, dslab.mutual_exclusion.steps.SPECIFICATION,
+                      first=dslab.mutual_exclusion.steps.DEFER,
+                      right="Of two rivals, exactly one gives way.", minutes=10)
 
 # %% name="defer-a-reply-hidden" tags=["hidden"] points=2 title="Does the same for other requests"
 import dslab
 
-dslab.judge_calls("defer-a-reply", should_defer, [
-    ("n4 has never asked.", ("released", (0, "n4"), (12, "n2")), False),
-    ("n5 has left.", ("released", (8, "n5"), (21, "n1")), False),
-    ("n2 holds the lock.", ("held", (8, "n2"), (8, "n4")), True),
-    ("n4 holds the lock.", ("held", (17, "n4"), (30, "n3")), True),
-    ("n5 waits with the lower timestamp.", ("wanted", (99, "n5"), (100, "n2")), True),
-    ("n2 waits with the lower timestamp.", ("wanted", (2, "n2"), (13, "n4")), True),
-    ("n2 waits with the higher timestamp.", ("wanted", (23, "n2"), (22, "n5")), False),
-    ("n4 waits with the higher timestamp.", ("wanted", (14, "n4"), (6, "n3")), False),
-    ("n3 waits with the same timestamp.", ("wanted", (11, "n3"), (11, "n5")), True),
-    ("n4 waits with the same timestamp.", ("wanted", (11, "n4"), (11, "n3")), False),
-])
+dslab.judge_generated("defer-a-reply", should_defer, dslab.mutual_exclusion.steps.SPECIFICATION, seed=2701)
 
 # %% [markdown] name="mutex-own-task" tags=["play"]
 # Three servers now use your function, and each wants the lock twice. Press play and watch the deferred replies pass the

@@ -145,22 +145,14 @@ def deliverable(queue, heard):
 # %% name="stable-updates-check" tags=["check"] points=3 title="Delivers the stable updates in order"
 import dslab
 
-dslab.judge_calls("stable-updates", deliverable, dslab.total_order.steps.SITUATIONS, minutes=15,
-                  right="Your function delivers exactly the stable updates, in timestamp order.")
+dslab.judge_generated("stable-updates", deliverable, dslab.total_order.steps.SPECIFICATION,
+                      first=dslab.total_order.steps.SITUATIONS, minutes=15,
+                      right="Your function delivers exactly the stable updates, in timestamp order.")
 
 # %% name="stable-updates-hidden" tags=["hidden"] points=2 title="Does the same for queues that you have not seen"
 import dslab
 
-dslab.judge_calls("stable-updates", deliverable, [
-    ("Five updates wait at n2.",
-     ([[12, "n5", "e"], [10, "n4", "a"], [9, "n3", "d"], [10, "n1", "c"], [14, "n2", "b"]],
-      {"n1": 13, "n3": 15, "n4": 10, "n5": 12}), [[9, "n3", "d"], [10, "n1", "c"], [10, "n4", "a"]]),
-    ("n1 has only one other server.", ([[7, "n1", "b"], [8, "n1", "c"], [7, "n2", "a"]], {"n2": 7}),
-     [[7, "n1", "b"], [7, "n2", "a"]]),
-    ("One of four servers is behind.", ([[21, "n3", "a"]], {"n1": 20, "n2": 25, "n3": 21}), []),
-    ("n2 has heard nothing from n1.", ([[1, "n3", "a"]], {"n1": 0, "n3": 1}), []),
-    ("The queue of n1 is empty.", ([], {"n2": 6, "n3": 0}), []),
-], minutes=15)
+dslab.judge_generated("stable-updates", deliverable, dslab.total_order.steps.SPECIFICATION, seed=2601, minutes=15)
 
 # %% [markdown] name="total-own-task" tags=["play"]
 # All three servers now use your function, and the link from n1 to n2 is slow again. Press play and see whether they all

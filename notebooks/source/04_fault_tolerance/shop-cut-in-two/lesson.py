@@ -106,6 +106,7 @@ show_cut(two_stores(), cut_off="n3")
 #
 # 1. Never sell a seat twice, and never give a wrong or stale reply to `"buy"` or `"who"`.
 # 2. If your replica shows that a reply to `"buy"` or `"who"` can never change, give it immediately, without asking.
+#    This also applies when `waited` is `True`, because a sale can reach the replica during the wait.
 # 3. Always answer `"list"`. The list may be stale only if you asked and no majority answered.
 # 4. Refuse only after you have asked, that is, when `waited` is `True`.
 
