@@ -10,7 +10,7 @@ from pathlib import Path, PureWindowsPath
 from typing import NamedTuple
 
 from dslab.check.exercises.divergence import Divergence
-from dslab.check.exercises.pointer import Pointer, place_of
+from dslab.check.exercises.pointer import Pointer
 from dslab.check.invariants import first_violation
 from dslab.sim import BudgetError, DslabError, System
 from dslab.sim.case import Case
@@ -18,7 +18,7 @@ from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import listed
 
 from .anomalies import anomalies
-from .pointing import point_at, steps_to_quote
+from .pointing import places_of, point_at, steps_to_quote
 from .recording import Recording, Step
 from .replays import record, replay
 from .symptoms import (
@@ -149,12 +149,12 @@ def hint_in(
         symptoms = _symptoms(recording, event, stalled, monitor)
     first = symptoms[0]
     sentences = [symptom.sentence for symptom in symptoms if symptom.sentence]
-    places = {file: place_of(file, exercise) for file in files}
+    places = places_of(recording, files, exercise)
     quotable = [step for step in own if places[step.file] is not None]
     is_on_card = divergence is not None and first.event == divergence.event
-    pointer = point_at(recording, quotable, first, None if is_on_card else sentences[:1], exercise)
-    if pointer and event is not None and not is_on_card:
-        pointer = replace(pointer, reason=" ".join([pointer.reason, *_sender(recording, event, places)]))
+    pointer = point_at(recording, quotable, first, None if is_on_card else sentences[:1], places)
+    if pointer and pointer.event == event and not is_on_card:
+        pointer = replace(pointer, reason=" ".join([pointer.reason, *_sender(recording, first, places)]))
     sentences += anomalies(recording, own)[:MOST_ANOMALIES]
     ran = steps_to_quote(recording, quotable or own, first)
     shown = recording.trace.events[ran[-1].event if ran else first.event]
@@ -171,16 +171,18 @@ def _functions_of(steps: Sequence[Step]) -> tuple[Place, ...]:
     return tuple(places.values())
 
 
-def _sender(recording: Recording, event: int, places: dict[str, str | None]) -> list[str]:
-    """Names the student's line that sent the message with which a property is violated, if there is one."""
-    if event >= len(recording.trace):  # the replay ran out of its budget first
+def _sender(recording: Recording, symptom: Symptom, places: dict[str, str | None]) -> list[str]:
+    """Names the student's line that sent a record, such as a log entry, if the harm is done by storing it."""
+    execution = recording.executions.get(symptom.event)
+    sent = execution.cause if execution else None
+    if sent is None or (place := places.get(sent.file)) is None:
         return []
-    delivery = recording.trace.events[event]
-    sent = recording.senders.get(delivery.message) if delivery.message is not None else None
-    if delivery.kind != "deliver" or sent is None or (place := places.get(sent.file)) is None:
+    stored = [write.after.strip("[]") for step in symptom.steps for write in step.writes if write.after]
+    records = [value for value in stored if "," in value]  # a mere number may be in the message by chance
+    if not any(value in send.message for value in records for send in sent.sends):
         return []
     where = f"line {sent.line} of {place}" if place else f"line {sent.line}"
-    return [f"The violation shows when {delivery.node} receives a message that {sent.node} sent in {where}."]
+    return [f"{symptom.steps[-1].node} stores what {sent.node} sent in {where}."]
 
 
 def _is_outside_package(file: str) -> bool:

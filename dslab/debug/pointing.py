@@ -2,56 +2,90 @@
 
 from __future__ import annotations
 
+import inspect
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from dslab.check.exercises.divergence import occasion
 from dslab.check.exercises.pointer import Pointer, Quotation, place_of
-from dslab.sim.frames import DOTTED_NAME
+from dslab.sim.frames import DOTTED_NAME, is_cell
 
+from .causes import causes_of
 from .recording import Path, Recording, Step
 from .symptoms import Symptom, steps_in
-from .watchpoints import name_of
+from .watchpoints import name_of, overlap
 
 MOST_LINES, MOST_FACTS, VALUE_WIDTH = 6, 4, 90
 
 
+def places_of(recording: Recording, files: Collection[str], exercise: str) -> dict[str, str | None]:
+    """Returns `place_of` for each file, but also tells cells apart whose headings the student has removed."""
+    places = {file: place_of(file, exercise) for file in files}
+    classes_by_cell: dict[str, str] = {}
+    for node_class in recording.server_classes[:1]:
+        for base in node_class.__mro__:
+            for method in filter(inspect.isfunction, vars(base).values()):
+                file = method.__code__.co_filename
+                if places.get(file) == "" and is_cell(file) and method.__qualname__.startswith(f"{base.__name__}."):
+                    classes_by_cell.setdefault(file, base.__name__)
+    # The first is the cell of the class that was checked.
+    for file, name in list(classes_by_cell.items())[1:]:
+        places[file] = f"your class {name}"
+    return places
+
+
 def point_at(
-    recording: Recording, own: Sequence[Step], symptom: Symptom, observations: Sequence[str] | None, exercise: str
+    recording: Recording,
+    own: Sequence[Step],
+    symptom: Symptom,
+    observations: Sequence[str] | None,
+    places: Mapping[str, str | None],
 ) -> Pointer | None:
-    """Quotes the student's last lines in the event in which the run goes wrong, or in the one that led to it.
+    """Quotes the student's lines in the event in which the run goes wrong, or in the one that led to it.
 
     Args:
         own: the steps of the student's code.
         observations: the facts about the run that explain why this event is the one; None if the card opens with it.
-        exercise: the id of the exercise that was checked.
+        places: the result of `places_of`.
     """
     if not (steps := steps_to_quote(recording, own, symptom)):
         return None
     quoted = steps[-1].event
-    in_answer = [step for step in steps if place_of(step.file, exercise) == ""]  # earlier answers have passed
-    last_runs = {(step.file, step.line): step for step in in_answer or steps}
-    shown = sorted(last_runs.values(), key=lambda step: step.id)[-MOST_LINES:]
+    in_answer = [step for step in steps if places[step.file] == ""]  # earlier answers have passed
+    harmful = [step for step in symptom.steps if step.event == quoted]
+    runs = _one_run_per_line(recording, in_answer or steps, harmful)
+    shown = sorted(runs[:MOST_LINES], key=lambda step: step.id)
     quotations = [
-        Quotation(place_of(step.file, exercise) or "", step.line, step.source, tuple(_values(step))) for step in shown
+        Quotation(places[step.file] or "", step.line, step.source, tuple(_values(recording, step))) for step in shown
     ]
     event = recording.trace.events[quoted]
     cause = occasion(recording.trace, event)
     is_told = quoted == symptom.event if observations is None else any(cause in sentence for sentence in observations)
     when = "in that step" if is_told else f"at {event.time_us // 1000} ms, when {cause}"
-    which = "These lines" if len(shown) == len(last_runs) else "These are some of the lines that"
+    which = "These lines" if len(shown) == len(runs) else "These are some of the lines that"
     sentences = [*(observations or ()), f"{'This line' if len(shown) == 1 else which} ran {when}."]
     if observations == []:
         sentences += _omissions(steps_in(recording, quoted))
     return Pointer(tuple(quotations), " ".join(sentences), event=quoted)
 
 
+def _one_run_per_line(recording: Recording, steps: Sequence[Step], harmful: Sequence[Step]) -> list[Step]:
+    """Returns the lines on which the harmful statements depend, and then the others, beginning with the last."""
+    quotable = set(steps)
+    runs: dict[tuple[str, int], Step] = {}
+    for step in [*causes_of(recording, harmful), *reversed(steps)]:
+        if step in quotable:
+            runs.setdefault((step.file, step.line), step)
+    return list(runs.values())
+
+
 def steps_to_quote(recording: Recording, own: Sequence[Step], symptom: Symptom) -> list[Step]:
     """Returns the student's statements in a symptom's event. A long event ends with the symptom's own statement."""
     event = _event_to_quote(recording, own, symptom.event)
     steps = [step for step in own if step.event == event]
-    harmful = [step.id for step in symptom.steps if step in steps]
-    if not harmful:
+    # The course's code may do the harm with a value that the student's has returned, so its statements count too.
+    harmful = [step.id for step in symptom.steps if step.event == event]
+    if not harmful or max(harmful) < steps[0].id:
         return steps
     end = max(harmful)
     later_lines = {(step.file, step.line) for step in steps if step.id > end}
@@ -80,17 +114,35 @@ def _as_written(path: Path, step: Step) -> str:
     """Names a place in the node as the statement does. A plain function has no `self`."""
     place = name_of(path)
     attribute = re.split(r"\W", place)[0]
-    written = re.search(rf"(\w+)\.{attribute}\b", step.source)
+    owners = re.findall(rf"(\w+)\.{attribute}\b", step.source)
+    # A message may have a field of the same name, so the owner must be `self` or a variable that holds the node.
+    holders = [owner for owner in owners if owner == "self" or step.variables.get(owner, "").startswith("<")]
     default = "self" if "." in step.function else step.node
-    return f"{written[1] if written else default}.{place}"
+    return f"{holders[0] if holders else default}.{place}"
 
 
-def _values(step: Step) -> Iterator[str]:
+def _properties(step: Step) -> Iterator[str]:
+    """Yields the values of the node's properties that a statement read, such as `self.last_index`."""
+    for source in step.data:
+        name = source.function.rpartition(".")[2]
+        if source.caller is step and source.returned and re.search(rf"\bself\.{name}\b(?!\()", step.source):
+            yield f"self.{name} = {source.returned}"
+
+
+def _certain_reads(recording: Recording, step: Step) -> dict[Path, str]:
+    """Leaves out what a function that the statement calls has changed, since either value may have been read."""
+    inner = [other for other in steps_in(recording, step.event) if other.writes and step in other.stack()[:-1]]
+    changed = [write.path for other in inner for write in other.writes if write.before != write.after]
+    return {path: value for path, value in step.reads.items() if not any(overlap(path, other) for other in changed)}
+
+
+def _values(recording: Recording, step: Step) -> Iterator[str]:
     """Yields what a statement read, and then what it did."""
     code = step.source.partition(" # ")[0]
     # A step holds the variables after its statement, so a name that it assigns no longer has the value that it read.
     names = {name.partition(".")[0] for name in DOTTED_NAME.findall(code)} - {"self", *step.assigned}
-    facts = [f"{_as_written(path, step)} = {value}" for path, value in step.reads.items()]
+    facts = [f"{_as_written(path, step)} = {value}" for path, value in _certain_reads(recording, step).items()]
+    facts += dict.fromkeys(_properties(step))
     facts += [f"{name} = {value}" for name, value in step.variables.items() if name in names and value[:1] != "<"]
     effects = [f"{name} becomes {step.variables[name]}" for name in step.assigned if name in step.variables]
     effects += [f"{_as_written(write.path, step)} becomes {write.after}" for write in step.writes if write.after]

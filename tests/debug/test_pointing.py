@@ -1,6 +1,7 @@
 """A failed run opens with the student's own lines. The mistakes are planted in the notebooks' model answers."""
 
 import linecache
+import re
 import runpy
 from pathlib import Path
 
@@ -8,6 +9,7 @@ import pytest
 
 from dslab import CheckFailed
 from dslab.lessons.whole_raft import targets
+from dslab.sim.frames import is_cell
 from dslab.widgets.checks import hints
 
 pytest.importorskip("resource")  # the benchmark forks
@@ -20,8 +22,13 @@ MISTAKES = Path(__file__).parents[1] / "inputs" / "mistakes.py"
 
 @pytest.fixture
 def fail(monkeypatch):
-    """Runs the visible checks on the mistake with this number. Returns the failure and the faulty line."""
+    """Runs the visible checks on the mistake with this number, or on (exercise, old text, new text).
+
+    Returns the failure and the faulty line.
+    """
     monkeypatch.setattr(hints, "IGNORED", ())
+    for cell in list(filter(is_cell, linecache.cache)):  # another test's cell may have the same heading
+        monkeypatch.delitem(linecache.cache, cell)
     names = {"__name__": "__main__"}
 
     def run_cell(text):
@@ -29,14 +36,21 @@ def fail(monkeypatch):
         monkeypatch.setitem(linecache.cache, file, (len(text), None, text.splitlines(keepends=True), file))
         exec(compile(text, file, "exec"), names)
 
-    def run(number):
-        name = next(row[1] for row in runpy.run_path(MISTAKES)["MISTAKES"] if row[0] == number)
+    def run(mistake, has_headings=True):
+        rows = runpy.run_path(MISTAKES)["MISTAKES"]
+        name = mistake[0] if isinstance(mistake, tuple) else next(row[1] for row in rows if row[0] == mistake)
         exercise = next(each for each in pointing.exercises(pointing.LESSONS + pointing.BUILDS) if each["name"] == name)
-        wrong = next(each for each in pointing.hand_made(exercise, MISTAKES) if f"no. {number}:" in each["change"])
+        if isinstance(mistake, tuple):
+            _, old, new = mistake
+            assert old in exercise["code"]
+            heading = pointing.HEADING.format(name) if has_headings else ""
+            wrong = {"text": heading + exercise["code"].replace(old, new), "line": None}
+        else:
+            wrong = next(each for each in pointing.hand_made(exercise, MISTAKES) if f"no. {mistake}:" in each["change"])
         run_cell("import builtins, dslab")
         for cell in exercise["before"]:
             if any(line.startswith(("class ", "def ", "import ", "from ")) for line in cell.splitlines()):
-                run_cell(cell)
+                run_cell(cell if has_headings else re.sub(r"# -+ exercise: .*", "", cell))
         run_cell(wrong["text"])
         with pytest.raises(CheckFailed) as caught:
             run_cell("\n".join(exercise["checks"]))
@@ -96,3 +110,40 @@ def test_counting_messages_stops_far_past_the_limit(fail):
     failed, _ = fail(53)
     assert "so we stopped" in failed.observed and failed.expected.startswith("at most 400 messages")
     assert sum(action["do"] == "request" for action in failed.case.schedule) < targets.WRITES / 2
+
+
+def card_of(failed):
+    card = failed.plain_text().partition("The full report:")[0]
+    return " ".join(card.split())
+
+
+@pytest.mark.parametrize("has_headings", [True, False])
+def test_a_value_with_which_the_courses_code_does_harm_is_quoted(fail, has_headings):
+    failed, _ = fail(("steps-commitment", "m.prev_index + len(m.entries))", "self.last_index)"), has_headings)
+    assert "self.last_index = 2" in card_of(failed)
+    assert failed.pointer.lines[0].code == "return min(m.commit_index, self.last_index)"
+
+
+@pytest.mark.parametrize("has_headings", [True, False])
+def test_a_wrong_acceptance_is_told_rather_than_its_consequences(fail, has_headings):
+    failed, _ = fail(("steps-replication", " or self.term_at(m.prev_index) != m.prev_term", ""), has_headings)
+    card = card_of(failed)
+    assert "success=True" in failed.observed and "success=False" in failed.expected
+    assert "a copy that does not exist" in card
+    assert "if m.prev_index > self.last_index" in card and "self.votes" not in card
+
+
+def test_the_condition_of_a_wrong_vote_is_quoted_with_true_values(fail):
+    failed, _ = fail(("whole-raft", " and m.last >= self.last()", ""))
+    card = card_of(failed)
+    assert "given = self.is_current(m)" in card and "overwrite entries" in card
+    assert "m.term =" not in card.replace("m.term ==", "") and "sent in line" not in card
+    assert "self.voted_for = 'n1'" not in card  # `is_current` has cleared it by the time that it is read
+    commands = [action["command"] for action in failed.case.schedule if action["do"] == "request"]
+    assert re.findall("`(.*?)`", failed.setting) == commands
+
+
+def test_a_request_that_runs_twice_is_named_with_the_condition_that_let_it(fail):
+    failed, _ = fail(("whole-raft", "if number > self.sessions", "if number >= self.sessions"))
+    card = card_of(failed)
+    assert "if number >= self.sessions" in card and "twice instead of once" in card

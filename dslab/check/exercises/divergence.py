@@ -74,6 +74,9 @@ def find_divergence(mine: Trace, reference: Trace, private: Collection[str] = ()
             found += _sent_too_early(sent, right_sent.get(_write_after(reference, there), []))
         elif sent or (expected and not _may_wait_for_disk(mine, here)):
             found += _messages(sent, expected)
+            # Whatever else a node does with a message that it should have refused is only a consequence.
+            accepting = _wrong_acceptances(sent, expected)
+            found.sort(key=lambda difference: difference.name not in accepting)
         for one in found:
             if (named is None or one.name in named) and one.name not in _choices(reference, there, optional):
                 return Divergence(here.id, _moment(mine, here), one)
@@ -177,6 +180,13 @@ def _messages(sent: list[MessageRecord], expected: list[MessageRecord]) -> Itera
         if [m.fields for m in mine] != [m.fields for m in right]:
             yield Difference(kind, *(f"{source} sends {' and '.join(map(_message, run)) or f'no {kind}'} to {target}"
                                      for run in (mine, right)))
+
+
+def _wrong_acceptances(sent: list[MessageRecord], expected: list[MessageRecord]) -> set[str]:
+    """Returns the types of the messages that say True where the right ones say False."""
+    refusals = {(m.target, m.type, name) for m in expected for name, value in m.fields.items() if value is False}
+    return {m.type for m in sent for name, value in m.fields.items()
+            if value is True and (m.target, m.type, name) in refusals}
 
 
 def _sent_too_early(sent: list[MessageRecord], after_write: list[MessageRecord]) -> Iterator[Difference]:

@@ -290,7 +290,7 @@ def _failure(name: str, store: Any, step: Step, played: Played) -> CheckFailed:
         failed = wrong_answer(name, VERDICTS[finding.rule], *facts, question=question, system=system, case=case,
                               start=start)
         failed.observed, failed.expected, failed.details = _opening(finding)
-        failed.setting = story
+        failed.setting = f"{story} The lab shows this only up to the failure, at {int(finding.ms)} ms."
         return failed.caused_by(finding.error)
     title = f"{step.name}: a recording in real time"
     show_after_cell(lambda: widgets.Lab.recorded(played.trace, system=system, title=title, start=start))

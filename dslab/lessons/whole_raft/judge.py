@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
 from contextlib import suppress
 from functools import partial
@@ -22,12 +23,12 @@ from dslab.sim.case import Case
 from dslab.sim.feedback import Verbatim
 from dslab.sim.trace import status_in
 from dslab.sim.watchdog import HandlerTimeout
-from dslab.sim.wording import count
+from dslab.sim.wording import count, listed
 from dslab.widgets.checks.report import reporting
 
 from .cluster import cluster
 from .progress import BOUND_MS, overdue
-from .properties import requests_for
+from .properties import repeated_write, requests_for
 from .scenarios import BEFORE_VOTE_RULES, STEPS, VISIBLE, WITH_RESTARTS, Scenario
 from .steering import Missed, Run
 from .targets import TARGETS, TIMERS, Target
@@ -37,6 +38,10 @@ SEEDS = (1, 2)                                          # of the visible checks
 SHORTENING, SHORTENING_IN_GRADER = 150_000, 15_000      # most events to simulate for a shorter schedule
 ENDLESS_EVENTS = 3_000                                  # that the lab shows of a run without an end
 MOST_REQUESTS, MOST_ACTIONS = 6, 24                     # that a reply lists
+MOST_TOLD = 4                                           # requests that a card names
+FAULTS = {"crash": "crash", "restart": "restart", "partition": "partition", "pause": "pause", "cut": "cut link",
+          "drop": "lost message", "delay": "delayed message", "duplicate": "duplicated message",
+          "link": "link change", "skew": "clock skew"}
 QUESTIONS = {
     "Linearizable": "Was the replying server's store up to date, and was each request applied exactly once there?",
     "Results come from the log": "When does your server reply, and which entries has it applied by then?",
@@ -147,6 +152,20 @@ def _servers(trace: Trace) -> list[str]:
         f"and commit index {end[name]['commit_index']}." for name in trace.servers)]
 
 
+def _setting(case: Case) -> str:
+    """Describes the run that the lab shows. The scenario's story may tell of actions that have been left out."""
+    commands = [f"`{action['command']}`" for action in case.schedule if action["do"] == "request"]
+    parts = [count(case.nodes, "server")]
+    if len(commands) > MOST_TOLD:
+        parts.append(count(len(commands), "request"))
+    elif commands:
+        parts.append(f"{'requests' if commands[1:] else 'a request'} ({', '.join(commands)})")
+    faults = Counter(action["do"] for action in case.schedule if action["do"] in FAULTS)
+    for kind, number in faults.items():
+        parts.append(f"{number} crashes" if kind == "crash" and number > 1 else count(number, FAULTS[kind]))
+    return f"The lab shows this run, which includes {listed(parts)}."
+
+
 def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: Wrong) -> CheckFailed:
     actions = schedule_lines(case)
     for place, action in enumerate(sorted(case.schedule, key=lambda one: one["at"])):
@@ -178,6 +197,9 @@ def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: W
                           question=QUESTIONS[verdict.title], system=system, case=case, verdict=verdict,
                           start=start if verdict.kind == "always" else wrong.ms - BOUND_MS)
     failed.observed, failed.expected, failed.details = f"{found.text}.", verdict.sentence, []
+    if verdict.event is not None and (command := repeated_write(wrong.trace, verdict.event)):
+        failed.details = [("Why", f"`{command}` is in the log twice, and this is the result of running that request "
+                                  "twice instead of once.")]
     return failed
 
 
@@ -196,7 +218,7 @@ def _attempt(name: str, scenario: Scenario, step: str, answer: Any, seed: int, p
     case, wrong = _shortened(system, attempt.case, wrong, printed)
     failed = _failure(name, system if is_grading() else build(answer), scenario, case, wrong)
     failed.retry = Retry(attempt, again, "steered")
-    failed.setting = scenario.story or scenario.function.__doc__ or ""
+    failed.setting = _setting(case)
     failed.clues = {"monitor": monitor}
     if wrong.error and (failed.system is None or isinstance(wrong.error.__context__, HandlerTimeout)):
         failed.clues |= {"system": system, "error": wrong.error}       # no lab shows the event that fails

@@ -9,12 +9,13 @@ version, Figures 2 and 3.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
 from dslab.check.consistency.history import VIOLATION, check_history
 from dslab.protocols.kv_store import parse
 from dslab.protocols.raft.properties import election_safety, leader_append_only, leader_completeness, tell
-from dslab.sim import Violation, World, title, violation
+from dslab.sim import Trace, Violation, World, title, violation
 from dslab.sim.wording import listed
 
 RESULTS = {"get": "a string or None", "put": '"ok"', "append": '"ok"', "cas": "True or False"}
@@ -119,7 +120,8 @@ def votes(world: World) -> Violation | None:
         world.memory["cast", me, term] = choice, _last(server.log)
         if (last := world.memory["cast", choice, term][1]) < _last(server.log):
             return violation(f"{me} votes for {choice}, whose log {_ending(last)}, although its own log "
-                             f"{_ending(_last(server.log))}", nodes=[me, choice])
+                             f"{_ending(_last(server.log))}. With such votes, {choice} can become leader and "
+                             "overwrite entries that are already committed", nodes=[me, choice])
     return None
 
 
@@ -230,7 +232,7 @@ def results_come_from_the_log(world: World) -> Violation | None:
                          "`commit_index`", nodes=[request["client"]])
     if any(asked.count(text) > 1 for text in writes):       # by hand in a lab: a text no longer tells its request
         return None
-    values, results = _replayed(writes)
+    values, results = _replayed(dict.fromkeys(writes))
     if request["result"] not in (values if is_get else [results[command]]):
         right = "never set the key to this value" if is_get else f"produce {results[command]!r}"
         return violation(f"{_got(request)}, but the committed commands, applied once each and in order, {right}",
@@ -238,11 +240,37 @@ def results_come_from_the_log(world: World) -> Violation | None:
     return None
 
 
-def _replayed(writes: list[str]) -> tuple[list[str | None], dict[str, Any]]:
+def repeated_write(trace: Trace, event: int) -> str | None:
+    """Returns a write that is committed twice, if the result in this event comes from running it twice and not once."""
+    request = next((request for request in trace.history if request["completed"] == event), None)
+    if request is None:
+        return None
+    command = str(request["command"])
+    asked = [str(other["command"]) for other in requests_for(trace.history, command)]
+    states = [state for state in trace.state_at(event).values() if "log" in state]
+    committed = max((state["log"][:state.get("commit_index", 0)] for state in states), key=len, default=[])
+    writes = [text for entry in committed for text in entry["writes"] if text in asked]
+
+    def explains(order: list[str]) -> bool:
+        values, results = _replayed(order)
+        possible = values if parse(command).do == "get" else [results.get(command)]
+        return request["result"] in possible
+
+    once = list(dict.fromkeys(writes))
+    if any(asked.count(text) > 1 for text in once) or explains(once):
+        return None
+    for repeated in once:
+        with_copies = [text for place, text in enumerate(writes) if text == repeated or text not in writes[:place]]
+        if explains(with_copies):
+            return repeated
+    return None
+
+
+def _replayed(writes: Iterable[str]) -> tuple[list[str | None], dict[str, Any]]:
     """All values that one key has had, and the result of each write."""
     values: list[str | None] = [None]
     results: dict[str, Any] = {}
-    for text in dict.fromkeys(writes):
+    for text in writes:
         do, _, value, expected = parse(text)
         results[text] = values[-1] == expected if do == "cas" else "ok"
         if results[text]:

@@ -103,7 +103,8 @@ def counted_is_there(world):
         for peer in world.servers if leader is server else [server]:
             match = leader.match_index.get(peer.id, 0)
             if getattr(peer, "term", None) == leader.term and peer.log[:match] != leader.log[:match]:
-                return violation(f"{leader.id} believes that {peer.id} holds its log up to index {match}",
+                return violation(f"{leader.id} believes that {peer.id} holds its log up to index {match}, but "
+                                 f"{peer.id} does not, so {leader.id} counts a copy that does not exist",
                                  nodes=[leader.id, peer.id], index=match,
                                  expected=f"{leader.id}'s log up to that index",
                                  found=f"{peer.id}'s different log, of length {len(peer.log)}")
