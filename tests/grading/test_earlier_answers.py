@@ -114,6 +114,17 @@ def test_a_student_can_stop_after_each_method(name, written, capsys, monkeypatch
     assert [*step.methods, "You have written all the methods"][written] in capsys.readouterr().out
 
 
+@pytest.mark.parametrize("name", raft_methods.STEPS)
+def test_a_deleted_method_is_not_called_written(name, capsys, monkeypatch) -> None:
+    step = raft_methods.STEPS[name]
+    monkeypatch.setitem(raft_methods.STEPS, name, step._replace(cases=step.cases[:3]))
+    own = classes(RIGHT)[name]
+    for method in step.methods[1:]:
+        delattr(own, method)
+    raft_methods.check_so_far(own)
+    assert f"Next, write {step.methods[1]}." in capsys.readouterr().out
+
+
 def test_a_wrong_first_method_is_found_before_the_others_are_written() -> None:
     own = classes({"steps-election": changed("steps-election", "self.term += 1", "pass")})["Electing"]
     own.on_request_vote = own.on_vote = own.follows = unanswered
