@@ -13,6 +13,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
+from dslab.check.exercises.feedback import WIDTH
 from dslab.check.exercises.modules import NO_MODULES, Modules, read_file, top_level, written_files
 from dslab.check.exercises.stubs import NOT_CHECKED
 from dslab.common.contents import course_folder, read_outline
@@ -40,19 +41,48 @@ from dslab.services.idle import describe_stopped
 IN_BROWSER = sys.platform == "emscripten"
 CAN_FORK = hasattr(os, "fork") and not IN_BROWSER
 _SENTENCES = 2
+_WRONG_DECISION = "The first wrong decision:"  # as `dslab.check.exercises.trials` says it
+_LABELLED_ROW = re.compile(r"  [A-Z][\w ]{0,23}: ")
 _NO_VIRTUAL_TIME = re.compile("the program can't run in virtual time: .*")  # as `dslab.programs.program` says it
 
 
+def _unwrap(text: str) -> str:
+    """Returns a report's lines without indentation, and rejoins those that were only broken to fit a terminal."""
+    lines: list[str] = []
+    previous = ""
+    for line in text.splitlines():
+        words = line.split()
+        is_indented = bool(words) and line.startswith(" ")
+        is_overflow = is_indented and len(f"{previous} {words[0]}") > WIDTH
+        if lines and is_overflow and not _LABELLED_ROW.match(line):
+            lines[-1] = " ".join([lines[-1], *words])
+        elif words:
+            lines.append(" ".join(words))
+        previous = line
+    return "\n".join(lines)
+
+
 def _first_sentences(text: str) -> str:
-    parts = re.split(r"(?<=[.!?])\s+", " ".join(text.split()))
+    parts = re.split(r"(?<=[.!?])(?=\s)", _unwrap(text))
     facts_end = next((count for count, part in enumerate(parts, start=1) if "Expected: " in part), 0)
-    return " ".join(parts[:max(_SENTENCES, facts_end)])
+    return "".join(parts[:max(_SENTENCES, facts_end)])
+
+
+def _short_report(check: Check) -> str:
+    """Returns the opening of a failure's report. If it names a wrong decision, that comes before the harm."""
+    message = check.get("message", "")
+    harm, *paragraphs = message.split("\n\n")
+    decision = next((paragraph for paragraph in paragraphs if paragraph.startswith(_WRONG_DECISION)), None)
+    if decision is None:
+        return _first_sentences(message)
+    harm = _unwrap(harm).removeprefix(f"{check['exercise']}: ")
+    return f"{_unwrap(decision)}\n\nWhat follows: {harm}"
 
 
 def _verdict(check: Check) -> str:
     if check["status"] == "passed":
         return "passed; its check cell has advice for you" if "message" in check else "passed"
-    words = _first_sentences(check.get("message", ""))
+    words = _short_report(check)
     place = f"line {check['line']} of {check.get('file', 'your answer')}" if "line" in check else ""
     where = f" ({place}: {check['code'].strip()})" if place and place not in words else ""
     return f"{check['status']}; {words}{where}"
@@ -239,9 +269,10 @@ class OwnNotebook:
                 title, text = cell.title, f"not run, because {self.not_run[cell.exercise]}"
             else:
                 title, text = cell.title, _verdict(check)
+            one_line = " ".join(text.split())  # for `dslab grade`, whereas the dialog of Hand in shows the report
             row = rows.setdefault((cell.exercise, title, text), {
                 "part": part, "exercise": cell.exercise, "title": f"{title} (elective)" if cell.elective else title,
-                "status": status, "text": text, "points": 0, "of": 0})
+                "status": status, "text": one_line, "report": text, "points": 0, "of": 0})
             if check and not cell.page:
                 row.update(points=total([row["points"], check["points"]]), of=total([row["of"], cell.points]))
         lost = {"part": "Deleted checks", "status": "not run", "points": 0, "of": 0,

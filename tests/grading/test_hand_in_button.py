@@ -118,6 +118,19 @@ def test_the_button_and_the_class_grader_agree_on_awkward_notebooks(tmp_path):
 
 
 @pytest.mark.slow
+def test_a_failure_keeps_its_lines_and_starts_with_the_wrong_decision(tmp_path):
+    book = json.loads((NOTEBOOKS / "02-consensus.ipynb").read_bytes())
+    answer = next(cell for cell in book["cells"] if cell["id"] == "raft-vote-exercise")
+    answer["source"] = "def grant_vote(server, candidate, request):\n    return False"
+    path = tmp_path / "mine.ipynb"
+    path.write_text(json.dumps(book))
+    row = next(row for row in without_processes(path)["rows"] if row["exercise"] == "raft-vote")
+    openings = ("wrong; The first wrong decision:", "At ", "Given: ", "Expected: ", "", "What follows: ")
+    for opening, line in zip(openings, row["report"].splitlines()[:6], strict=True):
+        assert line.startswith(opening)
+
+
+@pytest.mark.slow
 def test_without_processes_an_endless_cell_is_left_out_and_a_ready_solution_earns_nothing(tmp_path):
     (path := tmp_path / "mine.ipynb").write_text(start_here("while True: pass"))
     (row,) = without_processes(path, ANSWER)["rows"]

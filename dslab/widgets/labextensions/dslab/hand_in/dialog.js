@@ -1,7 +1,7 @@
 // The dialog of *Hand in*: progress, the points by part, and the download. All that it is given stays text.
 import { element } from "../cells.js";
 
-/** @typedef {{part: string, title: string, status: string, text: string, points?: number, of?: number, go?: () => void}} Row */
+/** @typedef {{part: string, title: string, status: string, text: string, report?: string, points?: number, of?: number, go?: () => void}} Row */
 
 export const STYLE = `
 dialog.dslab-hand-in {
@@ -37,9 +37,9 @@ export const notChecked = (error) =>
 
 export const sum = (rows, key) => Number(rows.reduce((total, row) => total + (row[key] ?? 0), 0).toFixed(6));
 
-/** Lays out a check's message: a line for each label, and code as code. */
+/** Lays out a check's message: it keeps its lines, and code is shown as code. */
 function layOut(message) {
-  const pieces = message.replace(/ (?=(?:Expected|Found|When|Question): )/g, "\n").split(/`([^`]+)`/);
+  const pieces = message.split(/`([^`]+)`/);
   return pieces.map((piece, i) => (i % 2 ? element("code", {}, piece) : piece));
 }
 
@@ -48,9 +48,9 @@ function partOf(part, rows, close) {
   const open = rows.filter(({ status }) => status !== "passed");
   const points = sum(rows, "of") ? `${sum(rows, "points")} of ${sum(rows, "of")}` : "";
   const unchecked = rows.some(({ status }) => status === "not run") ? "not checked here" : "";
-  const items = open.map(({ title, status, text, go }) => {
+  const items = open.map(({ title, status, text, report = text, go }) => {
     const onclick = (event) => { event.preventDefault(); close(); go(); };
-    const words = text.replace(/^[a-z]+; (?:[a-z\d]+(?:-[a-z\d]+)+: )?/, ""); // without the status and the exercise's id
+    const words = report.replace(/^[a-z]+; (?:[a-z\d]+(?:-[a-z\d]+)+: )?/, ""); // without the status and the exercise's id
     return element("li", {}, go ? element("a", { href: "#", onclick }, title) : title, status === "wrong" ? ": not passed. " : ": ", ...layOut(words));
   });
   const score = element("span", {}, open.length ? "" : "✓ ", [points, unchecked].filter(Boolean).join(", the rest "));
