@@ -50,6 +50,7 @@ def test_clicks_lead_to_the_faulty_line_and_its_repair_passes(page: Page, lab_ur
     page.evaluate(SAVE, WRONG.replace(FAULT, "0 for"))
     try_again("from my_raft import MyRaft")
     expect(result).to_contain_text("The scenario now passes.")
+    expect(result).to_be_visible()
     expect(result).to_contain_text("commit_index")
     expect(output.locator(".dslab-lab:visible")).to_have_count(1)
     expect(output.locator(".ds-failure:visible, .dc-cross:visible")).to_have_count(0)

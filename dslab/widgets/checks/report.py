@@ -110,16 +110,33 @@ def _open(failed: CheckFailed, name: str, answer: Any) -> None:
         add_hint(failed)
     if failed.system is None or failed.case is None:
         return
-    _latest.append(cache(partial(_failing_run, failed, follow_answer(name, answer))))
+    follow_wrapped = _follow_wrapped(name, answer)
+    present_answer = follow_wrapped or follow_answer(name, answer)
+    _latest.append(cache(partial(_failing_run, failed, present_answer)))
     if notebook_shell() is None:
         return
     from .check_lab import RetryButton
 
     with suppress(DslabError):      # an answer that stops at its start has no run to show
         show_after_cell(failed_lab)
-        is_wrapped = str(getattr(answer, "__module__", "")).startswith("dslab.")     # only its check can wrap an edit
-        if failed.retry and not is_wrapped and request_of_person():
+        is_wrapped = str(getattr(answer, "__module__", "")).startswith("dslab.")
+        can_follow_edits = follow_wrapped is not None or not is_wrapped
+        if failed.retry and can_follow_edits and request_of_person():
             show_after_cell(lambda: RetryButton(failed_lab()))
+
+
+def _follow_wrapped(name: str, answer: Any) -> Callable[[], Any] | None:
+    """As `follow_answer`, for a class that an exercise's `server_with` has built around the student's function."""
+    if not isinstance(answer, type) or not answer.__qualname__.startswith("server_with.<locals>."):
+        return None
+    server_with = inspect.getmodule(answer).server_with  # type: ignore[union-attr]
+    parameter, *other_parameters = inspect.signature(server_with).parameters
+    for method in filter(inspect.isfunction, vars(answer).values()):
+        enclosed = inspect.getclosurevars(method).nonlocals
+        if parameter in enclosed and not other_parameters:
+            present_function = follow_answer(name, enclosed[parameter])
+            return lambda: server_with(present_function())
+    return None
 
 
 def _failing_run(failed: CheckFailed, present_answer: Callable[[], Any] | None = None) -> CheckLab:

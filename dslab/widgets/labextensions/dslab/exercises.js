@@ -60,6 +60,25 @@ export function answersUsedBy(cells, cell) {
   });
 }
 
+/** Whether an answer still contains the line that the student is to replace. */
+export const isStub = (answer) => /\braise NotImplementedError/.test(sourceOf(answer));
+
+/** What a cell builds on through `yours_or`, in the notebook's order: set-up cells, earlier answers and their helpers. */
+export function basesOf(cells, cell, hasRun) {
+  const found = new Set(), users = new Set([cell]);
+  for (const user of users) {
+    const setups = above(cells, user).filter((earlier) => about(earlier).role === "setup" && sourceOf(earlier).includes("yours_or("));
+    for (const setup of setups) {
+      const answers = answersUsedBy(cells, setup).filter((answer) => hasRun(answer) || !isStub(answer));
+      for (const answer of answers) {
+        users.add(answer);
+        for (const base of [setup, answer, ...helpersOf(cells, answer, hasRun)]) found.add(base);
+      }
+    }
+  }
+  return cells.filter((candidate) => found.has(candidate));
+}
+
 /**
  * The student's own cells that define something which an answer uses, directly or through another of them.
  * A cell that only sets a variable may be any experiment, so it counts only if it `hasRun`.

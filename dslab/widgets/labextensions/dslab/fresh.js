@@ -1,7 +1,7 @@
 // What the page says about the kernel is true: a cell that has not run in this kernel has no number, a check first runs the
 // code that it judges, and a verdict or lab about code that has changed since says so.
 import { element, outputsOf } from "./cells.js";
-import { about, above, answerOf, answersUsedBy, checksOf, hasImports, helpersOf, isCheck, plain, sourceOf } from "./exercises.js";
+import { about, above, answerOf, answersUsedBy, basesOf, checksOf, hasImports, helpersOf, isCheck, isStub, plain, sourceOf } from "./exercises.js";
 
 const STYLE = `
 .dslab-not-run :is(.jp-InputPrompt, .jp-OutputPrompt) { font-size: 0; }
@@ -13,13 +13,16 @@ const STYLE = `
   font: 600 var(--jp-ui-font-size1)/2 var(--jp-ui-font-family); color: var(--jp-ui-font-color0);
 }
 .dslab-outdated .dslab-card.dslab-card { border-style: dashed; }
-.dslab-outdated .dslab-card:has(.dc-tick) { display: none; }`;
+.dslab-outdated .dslab-card:has(.dc-tick) { display: none; }
+/* Trying again has used the edited code, so its result is current although the check's is not. */
+.dslab-outdated.dslab-retried .dslab-card:has(.dc-mended) { display: block; border-style: solid; }
+.dslab-retried:has(.dc-mended) .dslab-outdated-notice { display: none; }`;
 
 /** The cells that were sent to a notebook's kernel, and their text then. It outlasts a reload of the page, as a kernel does. */
 class Runs {
   constructor(sessionContext) {
     this.session = sessionContext;
-    /** @type {Record<string, {source: string, failed?: boolean}>} */
+    /** @type {Record<string, {source: string, sentAt: number, failed?: boolean}>} */
     this.cells = {};
     this.last = null;
   }
@@ -37,7 +40,7 @@ class Runs {
   }
 
   note(cell) {
-    this.cells[cell.id] = { source: sourceOf(cell) };
+    this.cells[cell.id] = { source: sourceOf(cell), sentAt: Date.now() };
     this.last = cell;
     this.store();
   }
@@ -50,7 +53,28 @@ class Runs {
   has = (cell) => cell.id in this.cells;
 
   isCurrent = (cell) => this.cells[cell.id]?.source === sourceOf(cell) && !this.cells[cell.id].failed;
+
+  hasFailed = (cell) => Boolean(this.cells[cell.id]?.failed);
+
+  ranAfter = (cell, other) => this.cells[cell.id]?.sentAt > this.cells[other.id]?.sentAt;
 }
+
+/** All that an answer builds on, if any of it must run again. A class keeps its old base class until its own cell runs again. */
+function staleBasesOf(answer, cells, runs) {
+  const bases = basesOf(cells, answer, runs.has);
+  const answers = [...bases.filter((base) => about(base).role === "answer"), answer];
+  const isInOrder = answers.slice(1).every((later, i) => !runs.ranAfter(answers[i], later));
+  return isInOrder && bases.every(runs.isCurrent) ? [] : bases;
+}
+
+/** The student's cells on which a cell's output depends, each with its present code. */
+function codeUsedBy(cell, cells, runs) {
+  const answers = isCheck(cell) ? [answerOf(cells, about(cell).exercise)].filter(Boolean) : answersUsedBy(cells, cell);
+  const used = answers.flatMap((answer) => [answer, ...helpersOf(cells, answer, runs.has), ...basesOf(cells, answer, runs.has)]);
+  return used.map((source) => [source, sourceOf(source)]);
+}
+
+const isEdited = ([cell, code]) => cell.isDisposed || plain(sourceOf(cell)) !== plain(code);
 
 /** What must run before a cell, in this order. Any other cell may have changed an answer's names, so that runs again. */
 function neededBy(cell, cells, runs) {
@@ -63,7 +87,8 @@ function neededBy(cell, cells, runs) {
   const answer = answerOf(cells, exercise), helpers = answer ? helpersOf(cells, answer, runs.has) : [];
   const given = part.filter((one) => ["setup", "answer"].includes(about(one).role) && one.id !== answer?.id
     && (about(one).role === "setup" || about(one).exercise !== exercise));
-  const others = cells.filter((one) => (given.includes(one) || helpers.includes(one)) && !runs.isCurrent(one));
+  const bases = answer ? staleBasesOf(answer, cells, runs) : [];
+  const others = cells.filter((one) => bases.includes(one) || ((given.includes(one) || helpers.includes(one)) && !runs.isCurrent(one)));
   const justRan = runs.last && about(runs.last).exercise === exercise && (runs.last === answer || isCheck(runs.last));
   if (!answer || (justRan && runs.isCurrent(answer) && !others.length)) return others;
   const later = others.filter((one) => !helpers.includes(one) && cells.indexOf(one) > cells.indexOf(answer));
@@ -75,8 +100,8 @@ function answersNeededBy(cell, cells, runs) {
   return answersUsedBy(cells, cell)
     // Without `yours_or`, an answer that has never run is a missing name, which saved.js supplies if the cell is trusted.
     .filter((answer) => runs.has(answer) || sourceOf(cell).includes("yours_or("))
-    .filter((answer) => !/\braise NotImplementedError/.test(sourceOf(answer)))
-    .filter((answer) => ![answer, ...helpersOf(cells, answer, runs.has)].every(runs.isCurrent))
+    .filter((answer) => !isStub(answer))
+    .filter((answer) => ![answer, ...helpersOf(cells, answer, runs.has)].every(runs.isCurrent) || staleBasesOf(answer, cells, runs).length)
     .flatMap((answer) => checksOf(cells, about(answer).exercise).slice(0, 1))
     .flatMap((check) => neededBy(check, cells, runs))
     .filter((needed) => needed !== cell)
@@ -90,17 +115,21 @@ async function markOutdated(widget, isOutdated, text) {
   await widget.ready;
   const notice = widget.node.querySelector(".dslab-outdated-notice");
   if (!isOutdated) notice?.remove();
-  else if (!notice) widget.node.querySelector(".jp-Cell-outputWrapper")?.before(element("p", { className: "dslab-outdated-notice" }, text));
+  else if (notice) notice.textContent = text;
+  else widget.node.querySelector(".jp-Cell-outputWrapper")?.before(element("p", { className: "dslab-outdated-notice" }, text));
 }
 
-/** Sets the classes of a notebook's cells; `judged` has, for each cell that was run here, the answers and helpers that it used. */
-function mark(panel, runs, judged) {
+/**
+ * Sets the classes of a notebook's cells. `judged` has, for each cell that was run here, the answers and helpers that it used,
+ * and `retried` has those that "Try again with my code" last used.
+ */
+function mark(panel, runs, judged, retried) {
   if (panel.isDisposed || !panel.content.model?.getMetadata("dslab")) return;
   const cells = [...panel.content.model.cells];
   for (const widget of panel.content.widgets.filter(({ model }) => model?.type === "code")) {
     const cell = widget.model;
     widget.toggleClass("dslab-not-run", !runs.has(cell));
-    const hasChanged = () => judged.get(cell)?.some(([used, code]) => used.isDisposed || plain(sourceOf(used)) !== plain(code));
+    const hasChanged = () => judged.get(cell)?.some(isEdited) || retried.get(cell)?.some(isEdited);
     if (!isCheck(cell)) {
       markOutdated(widget, cell.outputs.length && hasChanged(), "Your answer has changed. Run this cell again to use the new version.");
       continue;
@@ -111,7 +140,14 @@ function mark(panel, runs, judged) {
     if (!judged.has(cell) && answer) {
       judged.set(cell, [[answer, outputs.find(({ metadata }) => metadata.dslab?.judged)?.metadata.dslab.judged ?? sourceOf(answer)]]);
     }
-    markOutdated(widget, isVerdict && hasChanged(), "Your code has changed since the last check. Check your answer again.");
+    widget.toggleClass("dslab-retried", retried.has(cell) && !retried.get(cell).some(isEdited));
+    const isBrokenBase = ([used]) => !used.isDisposed && about(used).role === "answer"
+      && about(used).exercise !== about(cell).exercise && runs.hasFailed(used);
+    if (isVerdict && !hasChanged() && judged.get(cell)?.some(isBrokenBase)) {
+      markOutdated(widget, true, "An earlier answer stopped with an error, so this check could not use it. Fix that cell and check again.");
+    } else {
+      markOutdated(widget, isVerdict && hasChanged(), "Your code has changed since the last check. Check your answer again.");
+    }
   }
 }
 
@@ -120,11 +156,12 @@ export async function activate({ NotebookActions, load, panels, panelOf, onNoteb
   addStyle(STYLE);
   const { CodeCell } = await load("@jupyterlab/cells");
   const runsOf = new WeakMap(), judged = new WeakMap(); // two views of a notebook share a session
+  const retried = new WeakMap();
   let frame = 0;
   const markAll = () => {
     frame ||= requestAnimationFrame(() => {
       frame = 0;
-      for (const panel of panels) if (panel.context.isReady) mark(panel, runsOf.get(panel.sessionContext), judged);
+      for (const panel of panels) if (panel.context.isReady) mark(panel, runsOf.get(panel.sessionContext), judged, retried);
     });
   };
 
@@ -147,7 +184,10 @@ export async function activate({ NotebookActions, load, panels, panelOf, onNoteb
     const check = button && content.widgets.find(({ node }) => node.contains(button))?.model;
     if (!check || !isCheck(check) || button === prepared) return;
     event.stopPropagation();
+    const used = codeUsedBy(check, [...content.model.cells], runsOf.get(sessionContext));
     await prepare(content, sessionContext, check);
+    retried.set(check, used);
+    markAll();
     prepared = button;
     button.click();
     prepared = null;
@@ -158,9 +198,8 @@ export async function activate({ NotebookActions, load, panels, panelOf, onNoteb
     if (!runs || model.type !== "code" || !notebook.model.getMetadata("dslab")) return;
     prepare(notebook, session, model);
     runs.note(model);
-    const answers = isCheck(model) ? [answerOf(cells, about(model).exercise)].filter(Boolean) : answersUsedBy(cells, model);
-    const used = answers.flatMap((answer) => [answer, ...helpersOf(cells, answer, runs.has)]);
-    judged.set(model, used.map((cell) => [cell, sourceOf(cell)]));
+    judged.set(model, codeUsedBy(model, cells, runs));
+    retried.delete(model);
     markAll();
   });
   NotebookActions.executed.connect((_, { notebook, cell, success }) => {

@@ -33,18 +33,19 @@ function reveal(scroller, cell) {
   if (Math.abs(by) >= 1) scroller.scrollTop += by;
 }
 
-/** Reveals a cell's output whenever it changes; the returned function ends that. */
-function follow(notebook, cell) {
+/** Reveals a cell's output whenever it changes and `isWanted`; the returned function ends that. */
+function follow(notebook, cell, isWanted = () => true) {
   const scroller = notebook.outerNode, ended = new AbortController(), { signal } = ended;
   let changedAt = -Infinity;
+  const show = () => !cell.isDisposed && isWanted() && reveal(scroller, cell);
   function changed() {
     changedAt = performance.now();
-    if (!cell.isDisposed) reveal(scroller, cell);
+    show();
   }
   const observer = new ResizeObserver(changed);
   observer.observe(cell.outputArea.node);
   cell.node.addEventListener("dslab-placed", () => requestAnimationFrame(() => signal.aborted || changed()), { signal });
-  scroller.addEventListener("scroll", () => performance.now() < changedAt + SETTLE_MS && !cell.isDisposed && reveal(scroller, cell), { signal });
+  scroller.addEventListener("scroll", () => performance.now() < changedAt + SETTLE_MS && show(), { signal });
   return () => {
     observer.disconnect();
     ended.abort();
@@ -52,7 +53,7 @@ function follow(notebook, cell) {
 }
 
 /** @type {import("./cells.js").Feature} */
-export function activate({ NotebookActions }) {
+export function activate({ NotebookActions, onNotebook }) {
   let stop = () => {};
   let together = 0;              // cells that one command has started
   NotebookActions.executionScheduled.connect((_, { notebook, cell }) => {
@@ -61,6 +62,14 @@ export function activate({ NotebookActions }) {
     if (together++ === 0) setTimeout(() => { together = 0; });
     if (together === 1 && cell === notebook.activeCell) stop = follow(notebook, cell);
   });
+  // When "Try again with my code" passes, the failure above the button disappears, which would leave the view below the result.
+  onNotebook(({ node, content }) => node.addEventListener("click", ({ target }) => {
+    const button = target.closest?.('[data-control="extra"]');
+    const cell = button && content.widgets.find((widget) => widget.node.contains(button));
+    if (!cell || !isCheck(cell.model)) return;
+    stop();
+    stop = follow(content, cell, () => Boolean(cell.node.querySelector(".dc-mended")));
+  }, true));
   for (const name of ["wheel", "pointerdown", "keydown"]) {
     window.addEventListener(name, (event) => MODIFIERS.includes(/** @type {KeyboardEvent} */ (event).key) || stop(), { capture: true, passive: true });
   }
