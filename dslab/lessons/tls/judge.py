@@ -87,6 +87,8 @@ def _visits(dice: random.Random) -> list[Visit]:
     for names in (f"evil.{name}", f"*.{name}"), (name[1:], name[:-1]), (name.replace(".", "-"),):
         visits.append(Visit(OTHER, authority, name, order, reply, names))
     visits.append(Visit(TRUE, authority, name, b" Pay\x00\xff\ncard 4929\r\n", b" Declined\x00\xfe\ncall us\r\n"))
+    several_names = (f"www.{name}", name, f"pay.{name}")
+    visits.append(Visit(TRUE, authority, name, order, reply, several_names))
     return visits
 
 
@@ -103,6 +105,8 @@ def _wrong_bytes(visit: Visit) -> tuple[str, str] | None:
 
 def _wrong_ending(visit: Visit, log: Log) -> tuple[str, str] | None:
     """What is wrong with the way in which the call ended, and a question."""
+    if visit.server == TRUE and len(visit.names) > 1 and visit.result == "None" and not visit.end.received:
+        return "hangs up on the true shop", "Does your client accept every name that the certificate lists?"
     if visit.server == TRUE and visit.arrived and not visit.end.established and (visit.result or log.error == _REFUSED):
         return "hangs up on the true shop", (
             "Does your context trust the authority in `trusted`, and do you ask for the server in `name`?")

@@ -15,6 +15,7 @@ from dslab.services.student.launch import LaunchError, launch
 from dslab.services.student.process import HOST, Log
 from dslab.services.tls import Authority
 from dslab.services.tls.ends import End
+from dslab.sim.wording import listed
 
 SERVERS = TRUE, FORGED, OTHER, EXPIRED = "the true shop", "forged certificate", "another name", "expired certificate"
 _STORIES = {
@@ -30,9 +31,10 @@ _SYSTEM_SECONDS = 10  # for connecting and sending, which the operating system d
 class Visit:
     """One call of the client: it wants to send `order` to the shop `name`, and `server`, one of `SERVERS`, answers.
 
-    `other_names` replaces the usual names of the impostor with a genuine certificate.
+    `other_names` replaces the usual names in the server's certificate.
 
     Attributes:
+        names: the names in the server's certificate.
         end: the server's end of TLS.
         arrived: the client's bytes, as they crossed the network.
         result: what the client says that it has returned; "" if it has not.
@@ -42,10 +44,13 @@ class Visit:
                  other_names: Sequence[str] = ()) -> None:
         self.server, self.authority, self.name, self.order, self.reply = server, authority, name, order, reply
         signer = Authority(authority.name) if server == FORGED else authority
-        names = (other_names or (f"my{name}", f"{name}.evil.test")) if server == OTHER else (name,)
+        usual_names = (f"my{name}", f"{name}.evil.test") if server == OTHER else (name,)
+        self.names = names = other_names or usual_names
         self.identity = signer.issue(*names, expired=server == EXPIRED)
         self.story = (f"Your client wants {name} as its server, and "
                       + _STORIES[server].format(names=" and ".join(names)))
+        if server == TRUE and other_names:
+            self.story += f" Its certificate is for {listed(names)}."
         self.end = End(self.identity.server_context())
         self.arrived, self.result, self.replied = b"", "", False
 

@@ -148,7 +148,8 @@ show_handshake()
 # Send the order once and return the shop's reply as bytes. A single `recv` is enough.
 #
 # The server may be an impostor that only pretends to be the shop, with a certificate that is forged, is for another
-# name, or has expired. In that case, send no data and return `None`.
+# name, or has expired. In that case, send no data and return `None`. A certificate may list several names, and is
+# valid for each of them.
 #
 # Start from the first client, and create the context inside your function. You need three more facts:
 #
