@@ -316,6 +316,9 @@ explore_threads(four)
 # - Every philosopher must eat. To eat, set `memory["fed", me] = True` while holding both forks.
 # - A philosopher must eat even if the others never come to the table.
 # - Two philosophers who share no fork must be able to eat at the same time.
+#
+# You may use other locks besides the forks. If you write a helper function, define it above `philosopher`, because a
+# thread's code may not contain a `def` or a `lambda`.
 
 # %% name="free-the-philosophers-exercise" tags=["exercise"] points=5 learned="Your philosophers can no longer wait for each other in a cycle."
 def philosopher(memory, me, left, right):

@@ -167,6 +167,7 @@ with KafkaLab(chart=False) as lab:
 # - The step is `"placed"`, `"paid"`, `"cancelled"` or `"moved"`.
 # - `"moved"` means that a customer has a new address. In such an event, the order is `None`.
 # - Half of the orders come from guests, who have no account. In their events, the customer is `None`.
+# - A customer may order from several shops.
 #
 # Your keys must meet three requirements:
 #
