@@ -15,7 +15,10 @@ from dslab.check.consistency.history import OK, UNKNOWN, Operation, check_histor
 from dslab.check.consistency.objects import ILLEGAL, MODELS
 from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import CheckFailed, stopped_answer, wrong_answer
+from dslab.check.exercises.generated import try_generated
 from dslab.check.shrink import without_single_items
+from dslab.sim.feedback import Condition
+from dslab.sim.specification import Specification
 from dslab.sim.watchdog import HandlerTimeout, watched
 
 Plain = dict[str, Any]
@@ -127,6 +130,29 @@ def _is_right(history: list[Operation]) -> bool:
     return check_history(history).verdict == "ok"
 
 
+def _draw_choice(random: Random) -> tuple[Plain, list[Plain]]:
+    history = history_of(random.randrange(10_000), size=5)
+    remaining = [plain(operation) for operation in random.sample(history, random.randint(1, 4))]
+    return random.choice(remaining), remaining
+
+
+def _right_choice(operation: Plain, remaining: list[Plain]) -> Condition:
+    is_possible = possible_next(operation, remaining)
+    return Condition(lambda found: isinstance(found, int) and bool(found) == is_possible, str(is_possible))
+
+
+def _choice_harm(operation: Plain, remaining: list[Plain], found: object) -> str:
+    if not isinstance(found, int):
+        return ""
+    if found:
+        return "The checker would place this operation before one that had already finished when it began."
+    return "The checker would skip an order that the times allow, so it could reject a correct history."
+
+
+# A verdict hides a wrong decision whenever the search finds another order, so single decisions are tested too.
+_CHOICES = Specification(_draw_choice, _right_choice, draws=100, harm=_choice_harm)
+
+
 def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int = 10) -> str:
     """Checks that your rule for which operation may come next produces a correct linearizability checker.
 
@@ -148,7 +174,11 @@ def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int =
     def fails(history: list[Operation]) -> bool:
         return (search(history, answer).order is not None) != _is_right(history)
 
-    return _judged(name, fails, lambda history: _misjudged(name, history, search(history, answer)), seeds, minutes)
+    seeds = list(seeds)
+    said = _judged(name, fails, lambda history: _misjudged(name, history, search(history, answer)), seeds, minutes)
+    if said.startswith(f"{name}: right"):
+        try_generated(name, answer, _CHOICES, seeds)
+    return said
 
 
 def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes: int = 10) -> str:

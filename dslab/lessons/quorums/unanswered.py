@@ -2,33 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from random import Random
 
 from dslab.check.exercises.calls import Situation
 from dslab.protocols import quorum
 from dslab.protocols.quorum.workshop_cases import CRASH_IN_A_WRITE
 from dslab.sim import Trace, simulate
 from dslab.sim.case import at
+from dslab.sim.specification import Specification
 
 History = list[tuple[str, int]]
 
 RIGHT = "Your function allows for unanswered writes and never lets an old value reappear."
 _KILLED = [("confirmed", 1), ("no reply", 2)]
-
-
-def _small_histories() -> Iterator[Situation]:
-    """Each history of up to five operations, the shortest first."""
-    values = (5, 0, 7, 3, 6)
-    queue: list[tuple[History, int, set[int]]] = [([("confirmed", 5)], 5, set())]
-    for history, known, open_writes in queue:
-        possible = {known, *open_writes}
-        yield Situation("The clients have seen this history.", (history,), possible)
-        if len(history) < len(values):
-            new = values[len(history)]
-            queue.append(([*history, ("confirmed", new)], new, open_writes))
-            queue.append(([*history, ("no reply", new)], known, open_writes | {new}))
-            queue.extend(([*history, ("read", read)], read, open_writes - {read}) for read in sorted(possible))
-
 
 SITUATIONS = [
     Situation("Two writes were confirmed.", ([("confirmed", 5), ("confirmed", 3)],), {3},
@@ -53,8 +39,35 @@ SITUATIONS = [
               ([*_KILLED, ("no reply", 3), ("read", 3)],), {2, 3},
               [({3}, "The read shows that the write of 3 has taken effect. What does it tell you about the write of "
                      "2?")]),
-    *_small_histories(),
 ]
+
+
+def _readable(history: History) -> set[int]:
+    took_effect = [value for kind, value in history if kind != "no reply"]
+    pending = {value for _, value in history if value not in took_effect}
+    return {took_effect[-1], *pending}
+
+
+def _draw_history(random: Random) -> tuple[History]:
+    first, *others = random.sample(range(12), random.randint(1, 9))
+    history = [("confirmed", first)]
+    for value in others:
+        kind = random.choice(("confirmed", "no reply", "no reply", "read", "read"))
+        if kind == "read":
+            history.append((kind, random.choice(sorted(_readable(history)))))
+        else:
+            history.append((kind, value))
+    return (history,)
+
+
+def _harm(history: History, found: set[int]) -> str:
+    if missing := _readable(history) - found:
+        return f"Your test would report a bug in a correct store whose next read returns {min(missing)}."
+    return "Your test would accept a read that no correct store can return."
+
+
+SPECIFICATION = Specification(_draw_history, _readable, draws=150, harm=_harm,
+                              story=lambda history: "The clients have seen this history.")
 
 
 class Hasty(quorum.steps.Restarted):

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 from dslab.check.exercises.calls import Condition, Situation
 from dslab.protocols import raft
 from dslab.sim import Simulation
+from dslab.sim.specification import Specification
 from dslab.sim.system import A_DAY
 
 KILLS = 10  # on each network
@@ -137,3 +138,28 @@ def _soon(site: Site, slack: float) -> Situation:
     return Situation(f"{site.story} We crash the leader in {KILLS} simulated runs.", site[1:],
                      Condition(lambda found: is_range(found) and fmean(downtimes(site, found)) <= limit,
                                f"a range that produces a new leader within {limit:g} ms on average"), [split, slow])
+
+
+def _draw_network(random: Random) -> tuple[int, int, int]:
+    slowest = random.choice((2, 10, 40, 150, 400))
+    return random.randint(1, slowest), slowest, random.choice((10, 50, 100, 250, 700))
+
+
+def _safe_ranges(fastest: float, slowest: float, heartbeat: float) -> Condition:
+    lowest = max(Site("", fastest, slowest, heartbeat).silence, 2 * slowest)
+    return Condition(lambda found: is_range(found) and found[0] >= lowest,
+                     "a range in which no timer expires before the next heartbeat or the votes arrive")
+
+
+def _harm(fastest: float, slowest: float, heartbeat: float, found: Any) -> str:
+    if not is_range(found):
+        return ""
+    if found[0] < Site("", fastest, slowest, heartbeat).silence:
+        return "After a single lost heartbeat, a follower can start an election although the leader is running."
+    if found[0] < 2 * slowest:
+        return "A candidate can start a new election while the votes that would elect it are still in transit."
+    return ""
+
+
+# It covers only the first two goals, because the third takes many simulated runs per network.
+SPECIFICATION = Specification(_draw_network, _safe_ranges, draws=60, harm=_harm)

@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import json
 from random import Random
-from typing import Any
+from typing import Any, NamedTuple
 
+from dslab.protocols.returned import specified_by
 from dslab.sim import ClientReply, Network, Node, System, message, title, violation
 from dslab.sim.case import Case, at
+from dslab.sim.specification import Specification
 
 from ..crdt import LocalClient
 
@@ -139,6 +141,79 @@ def ready(nodes: int = 3, clients: int = 1, server: type[Replica] = Replica) -> 
                   imports="from dslab.protocols.anti_entropy import delete_steps")
 
 
+class _Step(NamedTuple):
+    """What a replica does. Its number in the list is the version of a write or a delete."""
+
+    replica: str
+    do: str
+    key: str = ""
+    value: str | None = None
+    sent_after: int = 0  # for a merge, the number of the step after which the other store was sent
+
+
+_KEYS = ("jam", "tea")
+
+
+def _draw_steps(random: Random) -> tuple[list[_Step]]:
+    steps: list[_Step] = []
+    for _ in range(random.randint(2, 13)):
+        replica, key = random.choice(("n1", "n2", "n3")), random.choice(_KEYS)
+        from_others = [number for number, step in enumerate(steps, 1) if step.replica != replica]
+        if from_others and random.random() < 0.5:
+            steps.append(_Step(replica, "merge", sent_after=random.choice(from_others)))
+        elif random.random() < 0.5:
+            steps.append(_Step(replica, "delete", key))
+        else:
+            steps.append(_Step(replica, "write", key, random.choice(("", "0", "3", "12"))))
+    return (steps,)
+
+
+def _reads(answer: Any, steps: list[_Step]) -> list[list[Any]]:
+    own = answer()
+    current: dict[str, Any] = {}
+    stores: list[Any] = []
+    for version, step in enumerate(steps, 1):
+        store = _copy(current.get(step.replica, {}))
+        if step.do == "merge":
+            store = _checked("merge", own.merge(store, _copy(stores[step.sent_after - 1])))
+        elif step.do == "delete":
+            store = _checked("delete", own.delete(store, step.key, version))
+        else:
+            store[step.key] = [version, step.value]
+        current[step.replica] = store
+        stores.append(store)
+    return [[own.read(_copy(current[replica]), key) for key in _KEYS] for replica in sorted(current)]
+
+
+def _newest_values(steps: list[_Step]) -> list[list[Any]]:
+    current: dict[str, set[int]] = {}  # the indexes of the steps that each replica has heard of
+    heard: list[set[int]] = []
+    for index, step in enumerate(steps):
+        news = heard[step.sent_after - 1] if step.do == "merge" else {index}
+        current[step.replica] = current.get(step.replica, set()) | news
+        heard.append(current[step.replica])
+    reads = []
+    for replica in sorted(current):
+        values = {steps[index].key: steps[index].value for index in sorted(current[replica])}
+        reads.append([values.get(key) for key in _KEYS])
+    return reads
+
+
+def _story(steps: list[_Step]) -> str:
+    sentences = ["The stores start empty, and each change has its step's number as its version."]
+    for number, step in enumerate(steps, 1):
+        if step.do == "merge":
+            action = f"merges the store that {steps[step.sent_after - 1].replica} had after step {step.sent_after}"
+        elif step.do == "delete":
+            action = f"deletes {step.key}"
+        else:
+            action = f"writes {step.key}={step.value!r}"
+        sentences.append(f"({number}) {step.replica} {action}.")
+    readers = ", then at ".join(sorted({step.replica for step in steps}))
+    return " ".join([*sentences, f"The result lists the final reads of jam and tea at {readers}."])
+
+
+@specified_by(Specification(_draw_steps, _newest_values, draws=40, story=_story, through=_reads))
 def replicas(answer: Any, nodes: int = 3, clients: int = 1) -> System:
     """Returns a system of replicas that call your methods to delete keys, merge stores and read values.
 

@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+from random import Random
+from typing import Any
+
 from dslab.protocols.as_code import keywords
+from dslab.protocols.returned import specified_by
 from dslab.sim.case import Case
 from dslab.sim.case import at as _at
+from dslab.sim.feedback import Condition
+from dslab.sim.specification import Specification
 
+from . import merkle
 from . import protocol as anti_entropy
 
 DEPTHS = {3: 3}                  # bits in the name of a leaf, by the number of sites; 4 otherwise
@@ -18,6 +25,39 @@ class Site(anti_entropy.Comparing):
     contents = CONTENTS
 
 
+Hashes = dict[str, str]
+
+
+def _draw_step(random: Random) -> tuple[Hashes, Hashes, int]:
+    """Returns one call of a comparison in which each earlier call has asked for the right nodes."""
+    depth = random.randint(1, 5)
+    changes = {f"k{number}": "new" for number in random.sample(range(1, 20), random.randint(0, 6))}
+    mine = merkle.Tree(depth, dict(CONTENTS)).hashes
+    other = merkle.Tree(depth, dict(CONTENTS) | changes).hashes
+    asked = [""]
+    if changes:
+        for _ in range(random.randint(0, depth)):
+            asked = [child for node in asked if mine[node] != other[node] for child in merkle.children(node)]
+    return mine, {node: other[node] for node in asked}, depth
+
+
+def _right_steps(mine: Hashes, theirs: Hashes, depth: int) -> Condition:
+    differ = sorted(node for node in theirs if theirs[node] != mine[node])
+    below = [child for node in differ if len(node) < depth for child in merkle.children(node)]
+    leaves = [node for node in differ if len(node) == depth]
+
+    def is_right(found: Any) -> bool:
+        return [sorted(names) for names in found] == [below, leaves]
+
+    return Condition(is_right, f"{(below, leaves)}, with each list in any order")
+
+
+def _story(mine: Hashes, theirs: Hashes, depth: int) -> str:
+    differ = [node for node in theirs if theirs[node] != mine[node]]
+    return f"The depth is {depth}. The hashes of {list(theirs)} arrive, and those of {differ} differ from yours."
+
+
+@specified_by(Specification(_draw_step, _right_steps, draws=50, story=_story))
 def differing(answer, nodes=2, **options):
     """Returns a system of sites that call your function to decide which nodes of a Merkle tree to compare next.
 

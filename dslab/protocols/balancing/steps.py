@@ -160,6 +160,21 @@ class LostDatabase(NamedTuple):
         return "Does your function always return the same servers for the same `checks`?"
 
 
+class _SingleCall(LostDatabase):
+    """Judges the rule's list without a run, which is cheap enough to try every number of faults."""
+
+    def judge(self, rule: Callable[..., Any]) -> Finding | None:
+        checks = dict.fromkeys(server_names(cases.SHOP_SERVERS), "passed")
+        checks |= dict.fromkeys(self.lose, "failed") | dict.fromkeys(self.crash, "silent")
+        used = sorted(set(rule(checks)))
+        passing = len(health.all_that_pass(checks))
+        suitable = health.all_that_pass(checks) if passing >= 3 else health.all_that_answer(checks)
+        if len(used) >= 3 and set(used) <= set(suitable):
+            return None
+        what = "request" if passing >= 3 else "page"
+        return f"no {what} fails", f"uses {listed(used) or 'no server'}", self._question(used, passing)
+
+
 def lost_databases(seed: int = 1) -> list[LostDatabase]:
     """Returns the test cases for your function that chooses the usable servers from their health checks.
 
@@ -170,4 +185,8 @@ def lost_databases(seed: int = 1) -> list[LostDatabase]:
     for lose, crash in (0, 0), (1, 0), (0, 1), (6, 0), (5, 1), (4, 0), (3, 0), (5, 0), (2, 1), (2, 2), (1, 3):
         names = sorted(server_names(cases.SHOP_SERVERS), key=lambda _: draw())
         trials.append(LostDatabase(sorted(names[:lose]), sorted(names[lose:lose + crash]), seed))
+    for crash in range(4):
+        for lose in [*range(cases.SHOP_SERVERS - crash + 1)] * 3:
+            names = sorted(server_names(cases.SHOP_SERVERS), key=lambda _: draw())
+            trials.append(_SingleCall(sorted(names[:lose]), sorted(names[lose:lose + crash]), seed))
     return trials

@@ -2,17 +2,25 @@
 
 from __future__ import annotations
 
+from random import Random
+from typing import Any, NamedTuple
+
 from dslab.protocols.as_code import keywords
+from dslab.protocols.returned import specified_by
 from dslab.sim import title, violation
 from dslab.sim.assumptions import CRASH_STOP, NO_CRASH, assumes
 from dslab.sim.case import Case
 from dslab.sim.case import at as _at
+from dslab.sim.feedback import Condition
+from dslab.sim.harness import Harness
+from dslab.sim.specification import Specification
 
 from ..identifiers import between as between
 from ..identifiers import owned
 from ..identifiers import way as way
 from . import protocol as chord
 from .properties import ANSWERS_ARRIVE, hops_halve, lookups_find_the_owner
+from .ring import Notify, PredecessorIs
 
 POSITIONS = {                    # by the number of servers: where n1, n2, ... stand
     3: (10, 30, 55),
@@ -42,6 +50,40 @@ def routed(nodes, **options):
     return system.replace(code=f"chord.steps.routed({nodes}{keywords(options)})")
 
 
+class _Member(NamedTuple):
+    """Stands for a server with correct tables, in a ring whose servers n1, n2, ... are at these positions."""
+
+    name: str
+    ring: tuple[int, ...]
+
+    def started(self) -> Any:
+        return Harness(_placed(len(self.ring), positions=self.ring), name=self.name).node
+
+    def __repr__(self) -> str:
+        return f"<{self.name} in the ring {list(self.ring)}>"
+
+
+def _draw_lookup(random: Random) -> tuple[_Member, int]:
+    ring = tuple(random.sample(range(2**BITS), random.choice((3, 4, 6, 10, 16))))
+    number = random.randint(1, len(ring))
+    # Keys lie on a server or just after one. A server is never asked about its own position, which it owns.
+    keys = {(position + offset) % 2**BITS for position in ring for offset in (0, 1)}
+    keys.discard(ring[number - 1])
+    return _Member(f"n{number}", ring), random.choice(sorted(keys))
+
+
+def _lookup_story(member: _Member, key: int) -> str:
+    server = member.started()
+    known = dict.fromkeys([*(name for _, name in server.fingers), *server.successors])
+    places = ", ".join(f"{name} at {server.position_of(name)}" for name in known)
+    return f"{server.id} is at {server.position} and is asked for {key}. Its fingers and successors are {places}."
+
+
+_NEXT_HOP = Specification(_draw_lookup, lambda member, key: member.started().closest_preceding_node(key), draws=40,
+                          story=_lookup_story, through=lambda answer, member, key: answer(member.started(), key))
+
+
+@specified_by(_NEXT_HOP)
 def routing(answer, nodes, **options):
     """Returns a Chord ring with correct routing tables, whose servers call your function to choose a lookup's next hop.
 
@@ -261,6 +303,56 @@ def successors_have_answered(world):
                      found=now)
 
 
+class _Round(NamedTuple):
+    """n1 hears from its successor, and is then notified by another server."""
+
+    ring: tuple[int, ...]
+    predecessor: str | None
+    successors: list[str]
+    reply: PredecessorIs
+    notifier: str
+
+
+def _draw_round(random: Random) -> tuple[_Round]:
+    ring = tuple(random.sample(range(2**BITS), 6))
+    others = sorted(range(1, 6), key=lambda index: way(ring[0], ring[index], BITS))
+    clockwise = [f"n{index + 1}" for index in others]
+    successors = sorted(random.sample(clockwise, random.randint(1, 3)), key=clockwise.index)
+    place = clockwise.index(successors[0])
+    after_successor = [*clockwise[place + 1:], "n1", *clockwise[:place]]
+    their_list = sorted(random.sample(after_successor, random.randint(1, 3)), key=after_successor.index)
+    reply = PredecessorIs(random.choice([None, *after_successor]), their_list)
+    return (_Round(ring, random.choice([None, *clockwise]), successors, reply, random.choice(clockwise)),)
+
+
+def _after_round(server: type[Skeleton], case: _Round) -> dict[str, Any]:
+    system = stabilizing(server, 6, positions=case.ring, absent=())
+    state = {"member": True, "predecessor": case.predecessor, "successors": list(case.successors)}
+    harness = Harness(system, name="n1", state=state)
+    sent = harness.deliver(case.successors[0], case.reply).sent
+    harness.deliver(case.notifier, Notify(False))
+    receivers = {kind: sorted({name for name, m in sent if type(m).__name__ == kind})
+                 for kind in ("GetPredecessor", "Notify")}
+    return {"successors": list(harness.node.successors), "asks": receivers["GetPredecessor"],
+            "notifies": receivers["Notify"], "predecessor": harness.node.predecessor}
+
+
+def _right_rounds(case: _Round) -> Condition:
+    right = _after_round(Stabilized, case)
+    allowed = [right]
+    if right["asks"]:  # step 3 may wait for the reply to step 2
+        allowed.append(right | {"notifies": []})
+    return Condition(allowed.__contains__, repr(right))
+
+
+def _round_story(case: _Round) -> str:
+    return (f"n1 to n6 are at {list(case.ring)}. n1 has the predecessor {case.predecessor} and the successors "
+            f"{case.successors}. {case.successors[0]} replies with the predecessor {case.reply.predecessor} and the "
+            f"successors {list(case.reply.successors)}. Then {case.notifier} notifies n1. The result shows n1's tables "
+            "afterwards, and whom it asks and notifies.")
+
+
+@specified_by(Specification(_draw_round, _right_rounds, draws=40, story=_round_story, through=_after_round))
 def stabilizing(answer, nodes, **options):
     """Returns a Chord ring whose servers run your stabilization code.
 

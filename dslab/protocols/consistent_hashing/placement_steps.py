@@ -12,12 +12,14 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator
 from itertools import combinations, product
+from random import Random
 from typing import Any
 
-from dslab.protocols.returned import Decision, exactly, small_inputs
+from dslab.protocols.returned import Decision, exactly, small_inputs, specified_by
 from dslab.sim import ClientReply, Network, Node, System, message, title, violation
 from dslab.sim.commands import WRITE_AND_READ, Commands
 from dslab.sim.feedback import Condition
+from dslab.sim.specification import Specification
 from dslab.sim.staging import Staging
 
 BITS = 8                         # positions are 0 to 255, so that one can count
@@ -273,6 +275,16 @@ def owning(answer, nodes=5, *, clients=1):
     return _system(Placer, nodes, clients, (owned,), f"owning({answer.__name__}, {nodes})")
 
 
+def _draw_copies(random: Random) -> tuple[list[tuple[int, str]], dict[str, str], int, int]:
+    places = sorted(random.sample([0, 255, *range(10, 250, 15)], random.randint(1, 9)))
+    points = [(place, random.choice(("n1", "n2", "n3", "n4", "n5", "n10"))) for place in places]
+    servers = sorted({server for _, server in points})
+    hosts = {server: random.choice("abcde") for server in servers}
+    position = (random.choice(places) + random.choice((-1, 0, 1))) % 2**BITS
+    return points, hosts, position, random.randint(1, 5)
+
+
+@specified_by(Specification(_draw_copies, _allowed_copies, draws=60))
 @small_inputs(_small_copies, decision=Decision(_allowed_copies))
 def copying(answer, nodes=6, *, clients=1):
     """Returns a replicated hash table that calls your function to place the replicas on different hosts.

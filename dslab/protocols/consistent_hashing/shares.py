@@ -1,13 +1,16 @@
-"""The exercise on bounded loads: situations for `judge_calls`, and a measurement that uses the student's function.
+"""The exercise on bounded loads: its situations and specification, and a measurement that uses the student's function.
 
 Source: V. Mirrokni, M. Thorup, M. Zadimoghaddam, "Consistent Hashing with Bounded Loads", SODA 2018.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from itertools import permutations, product
+from collections.abc import Callable
+from math import ceil
+from random import Random
 from typing import Any
+
+from dslab.sim.specification import Specification
 
 from ..identifiers import identifier
 from . import placement
@@ -21,17 +24,6 @@ _THREE = [(40, "n1"), (120, "n2"), (200, "n3")]
 _TWICE = [(40, "n1"), (80, "n2"), (160, "n1"), (200, "n3")]
 _ROUND = "The ring has no end. Which point comes after the one at 200?"
 _ENDS = [(error, _ROUND) for error in (IndexError, StopIteration, ValueError)]
-
-
-def _small_arrivals() -> Iterator[tuple[Any, ...]]:
-    """Yields each sequence of up to three keys out of five, on a ring where one server has two points."""
-    for size, limit in product((1, 2, 3), (1, 2)):
-        for positions in permutations((0, 40, 41, 160, 200), size):
-            placed: list[str] = []
-            for position in positions:
-                placed.append(next(node for node in clockwise(_TWICE, position) if placed.count(node) < limit))
-            yield "n1 has two points.", (_TWICE, list(positions), limit), placed
-
 
 SITUATIONS: tuple[tuple[Any, ...], ...] = (
     ("Three keys arrive, and every server has room.", (_THREE, [100, 10, 150], 2), ["n2", "n1", "n3"],
@@ -62,11 +54,44 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
     ("n1 has two points, and one key arrives at each.", (_TWICE, [10, 150], 1), ["n1", "n3"],
      [(["n1", "n1"], "Does the limit apply to each point or to each server?"),
       (["n1", "n2"], "The key at 150 skips the point at 160. Which point comes next?")]),
-    *_small_arrivals(),
     ("Two different keys have the same position.", (_THREE, [10, 10], 1), ["n1", "n2"],
      [(wrong, "Each key needs room of its own. How does your function tell these two apart?")
       for wrong in (["n1"], ["n2"], ["n1", "n1"], ["n2", "n2"])]),
 )
+
+
+Points = list[tuple[int, str]]
+
+
+def _draw_arrivals(random: Random) -> tuple[Points, list[int], int]:
+    places = sorted(random.sample([0, 255, *range(10, 250, 15)], random.randint(1, 7)))
+    points = [(place, random.choice(("n1", "n2", "n3", "n4", "n10"))) for place in places]
+    # Mistakes show on a point, just after one, and at the ends of the ring.
+    spots = [0, 255, *places, *((place + 1) % 256 for place in places)]
+    positions = random.choices(spots, k=random.randint(1, 9))
+    servers = {server for _, server in points}
+    tightest_limit = ceil(len(positions) / len(servers))
+    return points, positions, tightest_limit + random.choice((0, 0, 1))
+
+
+def _placed(points: Points, positions: list[int], limit: int) -> list[str]:
+    placed: list[str] = []
+    for position in positions:
+        with_room = [server for server in clockwise(points, position) if placed.count(server) < limit]
+        placed.append(with_room[0])
+    return placed
+
+
+def _harm(points: Points, positions: list[int], limit: int, found: list[str]) -> str:
+    if len(found) != len(positions):
+        return ""
+    for _, server in points:
+        if found.count(server) > limit:
+            return f"{server} stores {found.count(server)} keys, although it has room for only {limit}."
+    return "A key is not on the first server that had room for it, which is where a reader stops looking."
+
+
+SPECIFICATION = Specification(_draw_arrivals, _placed, draws=120, harm=_harm)
 
 
 def measure(answer: Callable[..., Any], limit: int) -> str:

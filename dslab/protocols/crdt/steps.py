@@ -7,8 +7,14 @@ values comes back as a list.
 
 from __future__ import annotations
 
+from functools import partial
+from random import Random
+from typing import Any, NamedTuple
+
 from dslab.protocols.as_code import keywords
+from dslab.protocols.returned import specified_by
 from dslab.sim.sets import in_order
+from dslab.sim.specification import Specification
 from dslab.sim.values import REMEDY, HelperError, copy_of, own
 
 from . import protocol as crdt
@@ -121,6 +127,65 @@ def _state(name, method, state):
                         f"be sent: {REMEDY}") from None
 
 
+class _Step(NamedTuple):
+    """An operation of a replica. The argument of "merge" is the number of the step whose state arrives."""
+
+    replica: str
+    do: str
+    argument: Any
+
+
+_ADDITIONS = [("inc", amount) for amount in (0, 1, 1, 2, 9, 10)]
+_EDITS = [("add", "milk"), ("remove", "milk")] * 3 + [("add", "tea"), ("remove", "tea")]
+
+
+def _draw_steps(operations: list[tuple[str, Any]], random: Random) -> tuple[list[_Step]]:
+    replicas = ("n1", "n2", "n10")[:random.randint(2, 3)]
+    steps: list[_Step] = []
+    for _ in range(random.randint(3, 14)):
+        replica = random.choice(replicas)
+        from_others = [number for number, step in enumerate(steps, 1) if step.replica != replica]
+        if from_others and random.random() < 0.5:
+            steps.append(_Step(replica, "merge", random.choice(from_others)))
+        else:
+            steps.append(_Step(replica, *random.choice(operations)))
+    return (steps,)
+
+
+def _values(payload: Any, steps: list[_Step]) -> list[Any]:
+    """Returns what a reader sees after each step, at the replica that took it."""
+    current = {step.replica: payload.initial() for step in steps}
+    states: list[Any] = []
+    for number, step in enumerate(steps, 1):
+        state = current[step.replica]
+        if step.do == "merge":
+            state = payload.merge(state, states[step.argument - 1])
+        else:
+            state = getattr(payload, step.do)(state, step.argument, [number, step.replica])
+        current[step.replica] = state
+        states.append(state)
+    return [payload.value(state) for state in states]
+
+
+def _story(steps: list[_Step]) -> str:
+    sentences = []
+    for number, step in enumerate(steps, 1):
+        if step.do == "merge":
+            sender = steps[step.argument - 1].replica
+            action = f"merges the state that {sender} had after step {step.argument}"
+        else:
+            action = f"applies `{step.do} {step.argument}`"
+        sentences.append(f"({number}) {step.replica} {action}.")
+    return " ".join([*sentences, "The result lists the value after each step, at the replica that took it."])
+
+
+_COUNTER = Specification(partial(_draw_steps, _ADDITIONS), partial(_values, GCounter()), draws=20, story=_story,
+                         through=lambda answer, steps: _values(AnsweredCounter(answer), steps))
+_SET = Specification(partial(_draw_steps, _EDITS), partial(_values, ORSet()), draws=50, story=_story,
+                     through=lambda answer, steps: _values(AnsweredSet(answer), steps))
+
+
+@specified_by(_COUNTER)
 def counting(answer, nodes=3, **options):
     """Returns a system of `nodes` replicas that run `answer`, your subclass of `Counter`.
 
@@ -137,6 +202,7 @@ def counting(answer, nodes=3, **options):
     return _named(crdt.cluster(nodes, server=Counting, **options), "counting", answer, nodes, options)
 
 
+@specified_by(_SET)
 def sets(answer, nodes=3, **options):
     """Returns a system of `nodes` replicas that run `answer`, your subclass of `Set`.
 

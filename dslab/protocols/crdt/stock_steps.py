@@ -6,10 +6,12 @@ An answer is called as answer(me, delivered, sold, given), with what the replica
 from __future__ import annotations
 
 from collections.abc import Callable
+from random import Random
 from typing import Any
 
 from dslab.sim import DslabError, simulate
 from dslab.sim.case import at
+from dslab.sim.specification import Specification
 
 from . import cases, protocol
 from .counters import BoundedCounter
@@ -39,6 +41,42 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
      ("n2", {"n1": 7}, {"n2": 1, "n3": 2}, {"n1": {"n2": 6}, "n2": {"n1": 1, "n3": 2}}), 2,
      [*((wrong, "How many rights has n2 given away in total?") for wrong in (3, 4, 5)), MISSING]),
 )
+
+Totals = dict[str, int]
+
+
+def _share(me: str, delivered: Totals, sold: Totals, given: dict[str, Totals]) -> int:
+    # A bounded counter records a delivery as rights that a replica has given to itself.
+    rights = {name: {name: delivered.get(name, 0), **given.get(name, {})} for name in [*delivered, *given]}
+    return int(BoundedCounter().left({"rights": rights, "used": sold}, me))
+
+
+def _draw_totals(random: Random) -> tuple[str, Totals, Totals, dict[str, Totals]]:
+    """Plays a few deliveries, sales and gifts, so that no replica has used more rights than it had."""
+    names = ("n1", "n2", "n3", "n10")[:random.randint(2, 4)]
+    delivered: Totals = {}
+    sold: Totals = {}
+    given: dict[str, Totals] = {}
+    for _ in range(random.randint(0, 14)):
+        name, receiver = random.sample(names, 2)
+        share = _share(name, delivered, sold, given)
+        if share == 0 or random.random() < 0.15:
+            delivered[name] = delivered.get(name, 0) + random.randint(1, 12)
+        elif random.random() < 0.3:
+            sold[name] = sold.get(name, 0) + random.randint(1, share)
+        else:
+            gifts = given.setdefault(name, {})
+            gifts[receiver] = gifts.get(receiver, 0) + random.randint(1, share)
+    return random.choice(names), delivered, sold, given
+
+
+def _harm(me: str, delivered: Totals, sold: Totals, given: dict[str, Totals], found: int) -> str:
+    if found > _share(me, delivered, sold, given):
+        return f"{me} would sell more than its share, so the shop could sell a bicycle that it does not have."
+    return f"{me} would turn away a customer whom it could serve." if found >= 0 else ""
+
+
+SPECIFICATION = Specification(_draw_totals, _share, draws=80, harm=_harm)
 
 # The replicas exchange their states, and then a network partition separates them.
 _BEFORE = (("n1", "inc 5"), ("n1", "give 2 n2"))

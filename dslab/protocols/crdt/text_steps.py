@@ -11,6 +11,7 @@ from random import Random
 from typing import Any
 
 from dslab.sim import System
+from dslab.sim.specification import Specification
 
 from . import shared_text
 
@@ -83,6 +84,38 @@ def random_situation(seed: int) -> tuple[Any, ...]:
     typed = [(replica, [(random.randrange(5), random.choice(["", "", *"abcdefg"])) for _ in range(7)])
              for replica in random.sample(["n1", "n2", "n3"], 3)]
     return _situation("Three people have edited a word at the same time.", _merged("draft", *typed))
+
+
+def _draw_table(random: Random) -> tuple[list[Row]]:
+    """Lets up to three laptops type, each of which sometimes catches up with the others."""
+    seen: dict[str, list[tuple[int, str]]] = {"n1": [], "n2": [], "n3": []}
+    table: list[Row] = []
+    for _ in range(random.randint(1, 14)):
+        laptop = random.choice(list(seen))
+        if random.random() < 0.6:
+            seen[laptop] = [tag for tag, *_ in table]
+        highest = max((number for number, _ in seen[laptop]), default=0)
+        tag = highest + 1, laptop
+        follows = random.choice([None, *seen[laptop], *seen[laptop][-2:]])
+        is_hidden = random.random() < 0.25
+        table.append((tag, follows, random.choice("abcdefgh"), is_hidden))
+        seen[laptop].append(tag)
+    return (table,)
+
+
+def _key(tag: tuple[int, str] | None) -> str:
+    return f"{tag[0]}.{tag[1]}" if tag else ""
+
+
+def _text(table: list[Row]) -> str:
+    return _TAGS.value({_key(tag): [_key(follows), letter, hidden] for tag, follows, letter, hidden in table})
+
+
+def _harm(table: list[Row], found: str) -> str:
+    return "This laptop shows a different text than a laptop that has the same letters and follows the rule."
+
+
+SPECIFICATION = Specification(_draw_table, _text, draws=80, harm=_harm)
 
 
 def editors(answer: Callable[[list[Row]], Any], text: str = "cat") -> System:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
+from itertools import combinations, pairwise
+from random import Random
+from typing import Any
 
 from dslab.sim.case import at
 from dslab.sim.topology import Topology, both_ways, read_graph
@@ -48,3 +50,39 @@ SPLITS = [
     ("Two pairs of servers have no link between them.", network("0-1 2-3"), machines("0 1 2 3")),
     ("Each of six servers has three neighbours.", network("0-1-2-0 3-4-5-3 0-3 1-4 2-5"), machines("0 1 2 3 4 5")),
 ]
+
+
+def _random_links(random: Random, servers: int) -> list[tuple[int, int]]:
+    density = random.choice((0.3, 0.5, 0.7, 0.85))
+    return [link for link in combinations(range(servers), 2) if random.random() < density]
+
+
+def random_trees(seed: int) -> list[tuple[str, Topology, list[dict[str, Any]]]]:
+    """Returns test cases for your spanning tree: connected networks with random delays, which `seed` determines."""
+    random = Random(f"trees/{seed}")
+    cases = []
+    for servers in sorted([3, 4, 5, 6] * 3):
+        # A link from each server to an earlier one keeps the network connected.
+        backbone = [(random.randrange(server), server) for server in range(1, servers)]
+        links = sorted({*backbone, *_random_links(random, servers)})
+        graph = network(" ".join(f"{a}-{b}" for a, b in links))
+        delays = [at(0, "link", source=source, target=target, latency=[1, random.choice((5, 80, 400))])
+                  for source in graph for target in graph[source]]
+        named_links = ", ".join(f"n{a}–n{b}" for a, b in links)
+        cases.append((f"The links are {named_links}, and messages have random delays.", graph, delays))
+    return cases
+
+
+def random_splits(seed: int) -> list[tuple[str, Topology, dict[str, list[str]]]]:
+    """Returns test cases for your function that splits a network, smallest first. `seed` determines them."""
+    random = Random(f"splits/{seed}")
+    cases = []
+    for servers in sorted([2, *[3, 4, 5, 6, 7, 8] * 8]):
+        links = _random_links(random, servers)
+        neighbours = {server: [b for a, b in links if a == server] for server in range(servers)}
+        graph = read_graph(both_ways(read_graph(neighbours)))
+        machine_count = random.choice((servers, random.randint(1, servers)))
+        shuffled = random.sample(list(graph), servers)
+        groups = {chr(ord("A") + index): shuffled[index::machine_count] for index in range(machine_count)}
+        cases.append(("The check generated this network.", graph, groups))
+    return cases

@@ -1,17 +1,20 @@
-"""The exercise on Kademlia's lookup: servers that ask a function whom to ask next, and situations for `judge_calls`."""
+"""The exercise on Kademlia's lookup: servers that ask a function whom to ask next, and what it is tested on."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
+from random import Random
 from typing import Any
 
 from dslab.protocols.as_code import keywords
 from dslab.sim import System
+from dslab.sim.specification import Specification
 
 from . import protocol as kademlia
 from .messages import FindNode, FindValue
 
 NEW, WAITING, ANSWERED, SILENT = "new", "waiting", "answered", "silent"
+MOST_WAITING = 3
 _AT_ONCE = ("A query is an open question until its reply arrives. How many questions are open once your function's "
             "queries are sent?")
 
@@ -56,6 +59,39 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
     ("One server is exactly at the key's position.", (0, {9: ANSWERED, 2: NEW, 0: NEW}, 2), [0, 2],
      [(wrong, "Its distance from the key is 0. Can any server be nearer?") for wrong in ([2], [2, 0])]),
 )
+
+
+def _draw_lookup(random: Random) -> tuple[int, dict[int, str], int]:
+    space = random.choice((16, 16, 256))
+    servers: dict[int, str] = {}
+    for position in random.sample(range(space), random.randint(1, 10)):
+        states = [NEW, NEW, NEW, ANSWERED, SILENT]
+        if list(servers.values()).count(WAITING) < MOST_WAITING:
+            states.append(WAITING)
+        servers[position] = random.choice(states)
+    return random.randrange(space), servers, random.randint(1, 6)
+
+
+def _to_ask(key: int, servers: dict[int, str], k: int) -> list[int]:
+    by_distance = sorted(servers, key=lambda position: position ^ key)
+    nearest = [position for position in by_distance if servers[position] != SILENT][:k]
+    free_slots = MOST_WAITING - list(servers.values()).count(WAITING)
+    return [position for position in nearest if servers[position] == NEW][:free_slots]
+
+
+def _harm(key: int, servers: dict[int, str], k: int, found: list[int]) -> str:
+    waiting = list(servers.values()).count(WAITING) + len(found)
+    if waiting > MOST_WAITING:
+        return f"The lookup would have {waiting} queries outstanding, but only three are allowed."
+    expected = _to_ask(key, servers, k)
+    if skipped := [position for position in expected if position not in found]:
+        return f"The lookup does not query the server at {skipped[0]} now, although it is among the k nearest."
+    if needless := [position for position in found if position not in expected]:
+        return f"The lookup sends a needless query to position {needless[0]}."
+    return ""
+
+
+SPECIFICATION = Specification(_draw_lookup, _to_ask, draws=150, harm=_harm)
 
 
 def _state(noted: str) -> str:

@@ -1,4 +1,4 @@
-"""The exercise: name the guarantees that a history breaks. `judge_calls` takes SITUATIONS.
+"""The exercise: name the guarantees that a history breaks. `judge_generated` takes SPECIFICATION and SITUATIONS.
 
 In these histories no operations overlap, and each write has a larger number than all writes before it.
 """
@@ -6,11 +6,13 @@ In these histories no operations overlap, and each write has a larger number tha
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import combinations
 from random import Random
 from typing import Any
 
 from dslab.sim import simulate
 from dslab.sim.case import at
+from dslab.sim.specification import Specification
 
 from . import cases, protocol
 
@@ -62,6 +64,52 @@ SITUATIONS = (
     situation("c1 writes x=1, c2 reads x=1, c2 writes x=2, c2 reads x=None", {LINEARIZABLE, OWN_WRITES, MONOTONIC},
               ({LINEARIZABLE, OWN_WRITES}, "What had c2 read before its write? Does that read still count?")),
 )
+
+
+def _draw_history(random: Random) -> tuple[History]:
+    clients = ("c1", "c2", "c3")[:random.randint(1, 3)]
+    keys = "xy"[:random.randint(1, 2)]
+    written: dict[str, list[int | None]] = {key: [None] for key in keys}
+    history: History = []
+    number = random.choice((0, 7))
+    for _ in range(random.randint(1, 10)):
+        client, key = random.choice(clients), random.choice(keys)
+        if random.random() < 0.4:
+            number += random.randint(1, 2)
+            written[key].append(number)
+            history.append((client, "write", key, number))
+        else:
+            # Many reads are fresh, because a history that violates everything would hide a missed violation.
+            choices = written[key] if random.random() < 0.6 else written[key][-1:]
+            history.append((client, "read", key, random.choice(choices)))
+    return (history,)
+
+
+def _violated(history: History) -> set[str]:
+    violated = set()
+    for (earlier_client, earlier_do, earlier_key, earlier_value), (client, do, key, value) in combinations(history, 2):
+        goes_back = do == "read" and key == earlier_key and (value or 0) < (earlier_value or 0)
+        if goes_back:
+            violated.add(LINEARIZABLE)
+        if goes_back and client == earlier_client:
+            violated.add(OWN_WRITES if earlier_do == "write" else MONOTONIC)
+    return violated
+
+
+def _story(history: History) -> str:
+    return ", ".join(f"{client} {do}s {key}={value}" for client, do, key, value in history) + "."
+
+
+def _harm(history: History, found: set[str]) -> str:
+    violated = _violated(history)
+    if missed := violated - found:
+        return f'Your checker would pass a store that violates "{min(missed)}".'
+    if invented := found & {LINEARIZABLE, OWN_WRITES, MONOTONIC} - violated:
+        return f'Your checker would report a violation of "{min(invented)}" that has not occurred.'
+    return ""
+
+
+SPECIFICATION = Specification(_draw_history, _violated, draws=200, story=_story, harm=_harm)
 
 
 def recorded(writes_at: Mapping[str, Sequence[str]], reads_at: Mapping[str, Sequence[str]], seed: int) -> History:

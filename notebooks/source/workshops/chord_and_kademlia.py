@@ -162,9 +162,7 @@ dslab.verify("chord-closest", closest_preceding_node, dslab.chord.steps.routing,
 import dslab
 
 dslab.verify("chord-closest", closest_preceding_node, dslab.chord.steps.routing, like=dslab.chord.steps.routed,
-             cases=[*dslab.chord.steps.OTHER_RINGS,
-                    dslab.chord.steps.OTHER_RINGS[0]._replace(name="sixteen-again", schedule=(
-                        dslab.chord.steps._lookups((47, "n4"), (5, "n11"), (63, "n16"), (22, "n13"))))], minutes=15)
+             cases=dslab.chord.steps.OTHER_RINGS, minutes=15)
 
 # %% [markdown] name="fingers-own-task" tags=["play"]
 # ### Your lookups
@@ -885,29 +883,14 @@ def nearest_to_ask(key, servers, k):
 # %% name="nearest-nodes-check" tags=["check"] points=4 title="Asks the nearest new servers, three at a time"
 import dslab
 
-dslab.judge_calls("nearest-nodes", nearest_to_ask, dslab.kademlia.asking.SITUATIONS, minutes=10,
-                  right="Your lookup asks the nearest servers, goes round silent ones, and stops in time.")
+dslab.judge_generated("nearest-nodes", nearest_to_ask, dslab.kademlia.asking.SPECIFICATION,
+                      first=dslab.kademlia.asking.SITUATIONS, minutes=10,
+                      right="Your lookup asks the nearest servers, goes round silent ones, and stops in time.")
 
 # %% name="nearest-nodes-hidden" tags=["hidden"] points=1 title="Does so in lookups that you have not seen"
 import dslab
 
-dslab.judge_calls("nearest-nodes", nearest_to_ask, [
-    ("A lookup of 200 begins.",
-     (200, {17: "answered", 199: "new", 130: "new", 224: "new", 208: "new"}, 4),
-     [199, 208, 224]),
-    ("Two servers are silent, and one question is open.",
-     (37, {36: "silent", 33: "new", 38: "silent", 45: "answered", 53: "new", 5: "new", 100: "waiting"}, 3),
-     [33, 53]),
-    ("k is 5, and two questions are open.",
-     (127, {128: "waiting", 3: "answered", 64: "new", 111: "new", 120: "answered", 250: "waiting"}, 5),
-     [111]),
-    ("The three nearest running servers have answered.",
-     (90, {91: "silent", 88: "answered", 80: "answered", 74: "answered", 96: "new", 10: "new"}, 3),
-     []),
-    ("The lookup has heard of fewer than k servers.",
-     (0, {40: "answered", 16: "new", 15: "new", 0: "silent"}, 4),
-     [15, 16]),
-], minutes=10)
+dslab.judge_generated("nearest-nodes", nearest_to_ask, dslab.kademlia.asking.SPECIFICATION, seed=71, minutes=10)
 
 # %% [markdown] name="kademlia-own-task" tags=["play"]
 # ### Your lookup

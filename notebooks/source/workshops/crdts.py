@@ -750,19 +750,13 @@ def my_share(me, delivered, sold, given):
 # %% name="share-the-stock-check" tags=["check"] points=4 title="A replica sells its share and no more"
 import dslab
 
-dslab.judge_calls("share-the-stock", my_share, dslab.crdt.stock_steps.SITUATIONS, right=dslab.crdt.stock_steps.RIGHT,
-                  minutes=10)
+dslab.judge_generated("share-the-stock", my_share, dslab.crdt.stock_steps.SPECIFICATION,
+                      first=dslab.crdt.stock_steps.SITUATIONS, right=dslab.crdt.stock_steps.RIGHT, minutes=10)
 
 # %% name="share-the-stock-hidden" tags=["hidden"] points=1 title="The same holds in other shops"
 import dslab
 
-dslab.judge_calls("share-the-stock", my_share, [
-    ("Nothing has happened.", ("n4", {}, {}, {}), 0),
-    ("Four replicas trade rights.", ("n4", {"n1": 20, "n4": 9, "n5": 8}, {"n4": 6, "n1": 2},
-                                     {"n1": {"n4": 7, "n2": 3}, "n5": {"n4": 5}, "n4": {"n2": 1, "n5": 3}}), 11),
-    ("A share is used up.", ("n2", {"n1": 9, "n2": 1}, {"n2": 3}, {"n1": {"n2": 4}, "n2": {"n3": 2}}), 0),
-    ("Rights come back.", ("n1", {"n1": 12}, {"n1": 1, "n2": 2}, {"n1": {"n2": 8}, "n2": {"n1": 5}}), 8),
-], minutes=10)
+dslab.judge_generated("share-the-stock", my_share, dslab.crdt.stock_steps.SPECIFICATION, seed=71, minutes=10)
 
 # %% [markdown] name="stock-own-task" tags=["experiment"]
 # ### Your shop on a busy day
@@ -964,14 +958,13 @@ def read_text(rows):
 # %% name="merge-the-text-check" tags=["check"] points=4 title="Every letter is in the right place"
 import dslab
 
-dslab.judge_calls("merge-the-text", read_text, dslab.crdt.text_steps.SITUATIONS, right=dslab.crdt.text_steps.RIGHT,
-                  minutes=15)
+dslab.judge_generated("merge-the-text", read_text, dslab.crdt.text_steps.SPECIFICATION,
+                      first=dslab.crdt.text_steps.SITUATIONS, right=dslab.crdt.text_steps.RIGHT, minutes=15)
 
 # %% name="merge-the-text-hidden" tags=["hidden"] points=1 title="The same holds for edits that you have not seen"
 import dslab
 
-dslab.judge_calls("merge-the-text", read_text,
-                  [dslab.crdt.text_steps.random_situation(seed) for seed in (71, 72, 73, 74, 75)], minutes=15)
+dslab.judge_generated("merge-the-text", read_text, dslab.crdt.text_steps.SPECIFICATION, seed=71, minutes=15)
 
 # %% [markdown] name="text-offline-task" tags=["play"]
 # ### Ana's train enters a tunnel

@@ -164,9 +164,10 @@ def phi_timeout(gaps, threshold):
     return model.inv_cdf(1 - 10**-threshold)
 
 # %% name="phi-timeout-check" tags=["check"] points=3 title="Gives the timeout at which phi reaches the threshold"
+import builtins
 import dslab
 
-dslab.judge_phi("phi-timeout", phi_timeout, minutes=15)
+dslab.judge_phi("phi-timeout", phi_timeout, seeds=builtins.range(30), minutes=15)
 
 # %% name="phi-timeout-hidden" tags=["hidden"] points=1 title="Does so for other gaps and thresholds"
 import builtins

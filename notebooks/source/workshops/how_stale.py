@@ -378,19 +378,10 @@ import dslab
 dslab.judge_calls("choose-r-and-w", choose_quorums, dslab_choice.SITUATIONS, right=dslab_choice.RIGHT, minutes=10)
 
 # %% name="choose-r-and-w-hidden" tags=["hidden"] points=1 title="Does so for other stores"
-import builtins
 import dslab
+import fastest_quorums as dslab_fastest_quorums
 
-dslab.judge_calls("choose-r-and-w", choose_quorums, [
-    (f"The store has {n} replicas.",
-     ({(r, w): (2.0 * builtins.max(0, n - r - w), read_ms * r + write_ms * w)
-       for r in builtins.range(1, n + 1) for w in builtins.range(1, n + 1)}, n, most_stale, crashes), pair)
-    for n, read_ms, write_ms, most_stale, crashes, pair in [
-        (5, 3, 7, 0, 0, (5, 1)), (5, 3, 7, 0, 1, (4, 2)), (5, 3, 7, 0, 2, (3, 3)), (5, 3, 7, 0, 3, None),
-        (5, 3, 7, 4, 0, (2, 1)), (5, 3, 7, 1, 2, (3, 2)), (4, 7, 3, 0, 1, (2, 3)), (4, 7, 3, 0, 2, None),
-        (4, 7, 3, 0.5, 0, (1, 3)),
-    ]
-])
+dslab.judge_generated("choose-r-and-w", choose_quorums, dslab_fastest_quorums.SPECIFICATION, seed=71)
 
 # %% [markdown] name="staleness-own-task" tags=["play"]
 # ### Your choice at work

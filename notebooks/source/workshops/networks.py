@@ -224,15 +224,12 @@ class EchoServer(flooding.Server):
 
 # %% name="build-a-tree-check" tags=["check"] points=3 title="The root learns when the tree is complete"
 import dslab
-dslab.judge_tree("build-a-tree", EchoServer, dslab.flooding.cluster, dslab.flooding.cases.TREES)
+dslab.judge_tree("build-a-tree", EchoServer, dslab.flooding.cluster,
+                 [*dslab.flooding.cases.TREES, *dslab.flooding.cases.random_trees(seed=1)])
 
 # %% name="build-a-tree-hidden" tags=["hidden"] points=2 title="It does so in other networks, with random delays"
 import dslab
-dslab.judge_tree("build-a-tree", EchoServer, dslab.flooding.cluster, 4 * [
-    ("Five servers all have links to each other.", dslab.flooding.cases.network("0-1-2-3-4-0-2-4-1-3-0"), []),
-    ("Six servers form a ring.", dslab.flooding.cases.network("0-3-1-5-2-4-0"), []),
-    ("Two triangles have a tail each.", dslab.flooding.cases.network("0-6-5-4-6 4-3-2-4 2-1"), []),
-], latency=(1, 80))
+dslab.judge_tree("build-a-tree", EchoServer, dslab.flooding.cluster, dslab.flooding.cases.random_trees(seed=71))
 
 # %% [markdown] name="tree-own-task" tags=["play"]
 # ### Your own tree
@@ -418,16 +415,13 @@ def fewest_crashes(graph, machines):
 
 # %% name="split-the-network-check" tags=["check"] points=3 title="The crashes split the network, and fewer do not"
 import dslab
-dslab.judge_split("split-the-network", fewest_crashes, dslab.flooding.cluster, dslab.flooding.cases.SPLITS)
+dslab.judge_split("split-the-network", fewest_crashes, dslab.flooding.cluster,
+                  [*dslab.flooding.cases.SPLITS, *dslab.flooding.cases.random_splits(seed=1)])
 
 # %% name="split-the-network-hidden" tags=["hidden"] points=2 title="The same holds for larger networks"
 import dslab
-dslab.judge_split("split-the-network", fewest_crashes, dslab.flooding.cluster, [
-    ("Eight servers run.", dslab.flooding.cases.network(dslab_links), dslab.flooding.cases.machines(dslab_groups))
-    for dslab_links in ("0-1-2-3-4-5-6-7-0 0-2-4-6-0 1-3-5-7-1", "0-1-2-3-0 4-5-6-7-4 0-4 1-5 2-6 3-7",
-                        "0-1-2-0-3-1 2-7-4-5-6-4", "0-5-2-7 1-4-3-6")
-    for dslab_groups in ("3 0 6 1 7 4 2 5", "0,7 2 5 6 1,3,4", "0,1 2,3 4,5 6,7", "0,1,2,3 4,5,6,7", "2,7 0,5 1 3 4,6")
-])
+dslab.judge_split("split-the-network", fewest_crashes, dslab.flooding.cluster,
+                  dslab.flooding.cases.random_splits(seed=71))
 
 # %% [markdown] name="split-own-task" tags=["play"]
 # ### Make the network stronger

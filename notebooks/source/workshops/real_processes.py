@@ -180,17 +180,18 @@ def choose_timeouts(fastest, slowest, heartbeat):
 # %% name="choose-a-timeout-check" tags=["check"] points=4 title="The servers keep a running leader and replace a crashed one"
 import dslab
 
-dslab.judge_calls("choose-a-timeout", choose_timeouts, dslab_timeouts.situations(), right=dslab_timeouts.RIGHT,
-                  minutes=15)
+dslab.judge_generated("choose-a-timeout", choose_timeouts, dslab_timeouts.SPECIFICATION,
+                      first=dslab_timeouts.situations(), right=dslab_timeouts.RIGHT, minutes=15)
 
 # %% name="choose-a-timeout-hidden" tags=["hidden"] points=1 title="They do so on other networks"
 import dslab
 
-dslab.judge_calls("choose-a-timeout", choose_timeouts, dslab_timeouts.situations([
+dslab_sites = dslab_timeouts.situations([
     ("The servers are in one rack.", 1, 2, 6),
     ("The servers talk through a satellite.", 300, 420, 250),
     ("The servers use a mobile network.", 20, 300, 700),
-], slack=1.5))
+], slack=1.5)
+dslab.judge_generated("choose-a-timeout", choose_timeouts, dslab_timeouts.SPECIFICATION, seed=71, first=dslab_sites)
 
 # %% [markdown] name="etcd-task" tags=["play"]
 # ### Your timeouts and etcd's
@@ -454,21 +455,13 @@ def may_read(history):
 # %% name="after-the-kill-check" tags=["check"] points=4 title="Finds exactly the values that a read may return"
 import dslab
 
-dslab.judge_calls("after-the-kill", may_read, dslab_unanswered.SITUATIONS, right=dslab_unanswered.RIGHT, minutes=10)
+dslab.judge_generated("after-the-kill", may_read, dslab_unanswered.SPECIFICATION, first=dslab_unanswered.SITUATIONS,
+                      right=dslab_unanswered.RIGHT, minutes=10)
 
 # %% name="after-the-kill-hidden" tags=["hidden"] points=1 title="Does so for other histories"
 import dslab
 
-dslab.judge_calls("after-the-kill", may_read, [
-    ("Nothing has failed.", ([("confirmed", 8), ("read", 8)],), {8}),
-    ("The lost write has the value 0.", ([("confirmed", 7), ("no reply", 0), ("read", 7), ("read", 0)],), {0}),
-    ("An old write takes effect late.", ([("confirmed", 9), ("no reply", 4), ("confirmed", 6), ("read", 4)],), {4}),
-    ("Two writes take effect in the other order.",
-     ([("confirmed", 4), ("no reply", 9), ("no reply", 7), ("read", 7), ("read", 9)],), {9}),
-    ("Servers are killed again and again.",
-     ([("confirmed", 30), ("no reply", 20), ("confirmed", 10), ("no reply", 60), ("no reply", 50), ("read", 60),
-       ("confirmed", 40), ("read", 40), ("no reply", 70)],), {20, 40, 50, 70}),
-])
+dslab.judge_generated("after-the-kill", may_read, dslab_unanswered.SPECIFICATION, seed=71, minutes=10)
 
 # %% [markdown] name="killed-own-task" tags=["play"]
 # ### Your test at work

@@ -99,10 +99,11 @@ print(f"{len(leaves):,} of 65,536 leaves differ. It takes {hashes:,} hashes to f
 #
 # - `mine` is a dictionary that maps the name of each node in this replica's tree to its hash.
 # - `theirs` is a similar dictionary containing only the hashes that have just arrived. On the first call, it contains
-#   only the root, `""`.
+#   only the root, `""`, and after that the nodes that your previous call asked for.
 # - `depth` is the length of a leaf's name. In the picture above, it is 2.
 #
-# Return two lists of names: first the nodes to ask for next, and second the leaves in `theirs` that differ. Don't ask
+# Return two lists of names: first the nodes to ask for next, and second the leaves in `theirs` that differ. Each list
+# may be in any order. Go down one level per call, so that the nodes in `theirs` are always on the same level. Don't ask
 # for anything below a node whose two hashes are equal.
 
 # %% name="merkle-diff-exercise" tags=["exercise"] points=5 learned="A few hashes are enough to find where two large stores differ."

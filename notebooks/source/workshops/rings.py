@@ -195,12 +195,7 @@ import dslab
 
 dslab.verify("ring-copies", holders, dslab.consistent_hashing.placement_steps.copying,
              like=dslab.consistent_hashing.placement_steps.copied,
-             cases=[*dslab.consistent_hashing.placement_steps_cases.OTHER_COPIES,
-                    dslab.consistent_hashing.placement_steps_cases.OTHER_COPIES[0]._replace(name="again", schedule=[
-                        {"at": 10, "do": "request", "command": "#29=a", "to": "n8"},
-                        {"at": 80, "do": "request", "command": "#117=a", "to": "n6"},
-                        {"at": 150, "do": "request", "command": "#149=a", "to": "n4"},
-                        {"at": 220, "do": "request", "command": "#253=a", "to": "n2"}])], minutes=15)
+             cases=dslab.consistent_hashing.placement_steps_cases.OTHER_COPIES, minutes=15)
 
 # %% [markdown] name="rack-own-task" tags=["play"]
 # ### The same failure on your ring
@@ -423,30 +418,14 @@ def place_keys(points, positions, limit):
 # %% name="fair-shares-check" tags=["check"] points=4 title="Each key goes to the next server that has room"
 import dslab
 
-dslab.judge_calls("fair-shares", place_keys, dslab.consistent_hashing.shares.SITUATIONS, minutes=10,
-                  right="Every key has found a place, and no server has more than the limit.")
+dslab.judge_generated("fair-shares", place_keys, dslab.consistent_hashing.shares.SPECIFICATION,
+                      first=dslab.consistent_hashing.shares.SITUATIONS, minutes=10,
+                      right="Every key has found a place, and no server has more than the limit.")
 
 # %% name="fair-shares-hidden" tags=["hidden"] points=1 title="It does so on rings that you have not seen"
 import dslab
 
-dslab.judge_calls("fair-shares", place_keys, [
-    ("Two servers have two points each.",
-     ([(15, "n2"), (70, "n2"), (140, "n1"), (210, "n1")],
-      [5, 70, 60, 250, 100, 12], 3),
-     ["n2", "n2", "n2", "n1", "n1", "n1"]),
-    ("Four servers share six points.",
-     ([(0, "n3"), (50, "n1"), (90, "n4"), (130, "n3"), (170, "n2"), (220, "n1")],
-      [230, 130, 0, 171, 200, 210, 100, 45], 2),
-     ["n3", "n3", "n1", "n1", "n4", "n4", "n2", "n2"]),
-    ("All keys have the same owner.",
-     ([(30, "n4"), (80, "n2"), (150, "n1"), (190, "n3")],
-      [100, 150, 120, 81, 149], 2),
-     ["n1", "n1", "n3", "n3", "n4"]),
-    ("No server gets full.",
-     ([(64, "n2"), (128, "n3"), (192, "n1")],
-      [255, 128, 129, 3, 64], 5),
-     ["n2", "n3", "n1", "n2", "n2"]),
-], minutes=10)
+dslab.judge_generated("fair-shares", place_keys, dslab.consistent_hashing.shares.SPECIFICATION, seed=71, minutes=10)
 
 # %% [markdown] name="shares-own-task" tags=["experiment"]
 # ### Your shares

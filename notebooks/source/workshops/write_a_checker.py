@@ -268,28 +268,15 @@ def broken_guarantees(history):
 import dslab
 import dslab.protocols.local_reads
 
-dslab.judge_calls("name-the-guarantee", broken_guarantees, dslab.protocols.local_reads.steps.SITUATIONS,
-                  right=dslab.protocols.local_reads.steps.RIGHT, minutes=15)
+dslab.judge_generated("name-the-guarantee", broken_guarantees, dslab.protocols.local_reads.steps.SPECIFICATION,
+                      first=dslab.protocols.local_reads.steps.SITUATIONS,
+                      right=dslab.protocols.local_reads.steps.RIGHT, minutes=15)
 
 # %% name="name-the-guarantee-hidden" tags=["hidden"] points=1 title="Does so for other histories"
-import builtins
 import dslab
 import dslab.protocols.local_reads
 
-dslab.judge_calls("name-the-guarantee", broken_guarantees, [
-    dslab.protocols.local_reads.steps.situation("c4 writes z=1, c5 writes y=2, c5 reads z=None", {"linearizable"}),
-    dslab.protocols.local_reads.steps.situation(
-        "c3 writes y=1, c2 writes y=2, c3 writes z=3, c3 reads y=2, c2 reads z=3, c2 reads y=2", builtins.set()),
-    dslab.protocols.local_reads.steps.situation(
-        "c3 writes y=1, c2 writes y=2, c3 writes y=3, c2 reads y=1, c2 reads y=3",
-        {"linearizable", "read your writes"}),
-    dslab.protocols.local_reads.steps.situation(
-        "c3 writes z=1, c2 writes z=2, c3 reads z=2, c1 reads z=1, c3 reads y=None, c3 reads z=1",
-        {"linearizable", "monotonic reads"}),
-    dslab.protocols.local_reads.steps.situation(
-        "c2 writes y=1, c3 writes z=2, c2 reads z=2, c2 reads y=None, c2 reads z=None",
-        {"linearizable", "read your writes", "monotonic reads"}),
-])
+dslab.judge_generated("name-the-guarantee", broken_guarantees, dslab.protocols.local_reads.steps.SPECIFICATION, seed=71)
 
 # %% [markdown] name="guarantees-own-task" tags=["play"]
 # ### Your checker at work
@@ -427,7 +414,7 @@ print_search(history_from("""
 # values itself.
 #
 # - `operation` is a dictionary such as `{"client": "c1", "do": "write", "value": "1", "invoked": 3, "completed": 8}`.
-# - `remaining` lists all operations not yet placed in the order, including this one.
+# - `remaining` lists all operations not yet placed in the order, including this one. The list is not sorted.
 #
 # `"invoked"` is the time of the request, and `"completed"` is the time of the reply. If there was no reply,
 # `"completed"` is `None`. If one operation starts at the very moment another ends, they overlap.
