@@ -12,6 +12,7 @@ from dslab.check.exercises.feedback import CheckFailed
 from dslab.lessons import nines
 from dslab.lessons.nines import crashes
 from dslab.protocols import chat
+from tests.places import ROOT
 from tests.sections import section
 
 PART = section("01-introduction").numbered[0]
@@ -82,7 +83,8 @@ solution = defined_in(CELLS["count-the-nines-exercise"])
 
 @pytest.mark.slow
 @pytest.mark.parametrize("answer", [solution, every_state, first_part_and_rest, with_fractions, as_polynomial])
-def test_right_answers_pass(answer):
+def test_right_answers_pass(answer, monkeypatch):
+    monkeypatch.syspath_prepend(ROOT / "notebooks" / "hidden")
     judge(answer, "check", "hidden")
 
 

@@ -4,7 +4,7 @@ from itertools import pairwise, product
 
 import pytest
 
-from dslab import at, check_trace, explore, simulate
+from dslab import at, check_trace, explore, judge_generated, simulate
 from dslab.protocols import mutual_exclusion as mutex
 from dslab.protocols.offers import offer
 from dslab.sim import NodeError
@@ -119,7 +119,7 @@ def test_a_restart_with_a_forgotten_clock_gives_two_holders():
     lambda state, mine, theirs: {"held": True, "released": False}.get(state, min(mine, theirs) == mine),
 ])
 def test_other_right_answers_pass_and_send_the_same_messages(answer):
-    assert all(answer(*arguments) == expected for _, arguments, expected, _ in mutex.steps.DEFER)
+    judge_generated("defer-a-reply", answer, mutex.steps.SPECIFICATION, first=mutex.steps.DEFER)
     assert entries(simulate(mutex.steps.deferring(answer), seed=1, until=700)) == entries(run(turns=2))
 
 

@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from dslab import Network, at, check_trace, judge_calls, simulate
+from dslab import Network, at, check_trace, judge_generated, simulate
 from dslab.protocols import total_order
 from dslab.protocols.offers import offer
 from dslab.protocols.total_order import cases, steps, variants
@@ -105,7 +105,7 @@ def by_rebuilding(queue, heard):
 
 @pytest.mark.parametrize("answer", [by_popping, by_rebuilding])
 def test_other_right_answers(answer):
-    judge_calls("stable-updates", answer, steps.SITUATIONS)
+    judge_generated("stable-updates", answer, steps.SPECIFICATION, first=steps.SITUATIONS)
     assert is_right(simulate(steps.delivering(answer), seed=1, schedule=cases.SLOW.schedule, until=100))
 
 

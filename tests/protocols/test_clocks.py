@@ -9,7 +9,7 @@ from pathlib import Path
 import networkx as nx
 import pytest
 
-from dslab import CheckFailed, check_trace, explore, happened_before, judge_calls, judge_runs, simulate
+from dslab import CheckFailed, check_trace, explore, happened_before, judge_calls, judge_generated, judge_runs, simulate
 from dslab.protocols import causal_delivery, chandy_lamport, chat, vector_clocks
 from dslab.sim.case import at
 from dslab.view.narrate import narrate
@@ -136,6 +136,7 @@ def test_other_right_functions_pass():
         judge_calls("before", lambda a, b: a < b == list(map(max, a, b)),
                     vector_clocks.steps.pairs(happened_before, *seeds))
         judge_calls("show", may_show, causal_delivery.steps.arrivals(*seeds))
+    judge_generated("show", may_show, causal_delivery.steps.SPECIFICATION)
     assert complaints(run(causal_delivery.steps.own_chat(may_show), *causal_delivery.cases.SLOW_QUESTION)) == []
 
 
@@ -144,7 +145,7 @@ def test_other_right_functions_pass():
     lambda clock, author, stamp: all(stamp[i] - (i == author) <= clock[i] for i in (0, 1, author))])
 def test_the_visible_check_lets_every_entry_decide(may_show):
     with pytest.raises(CheckFailed):
-        judge_calls("show", may_show, causal_delivery.steps.arrivals())
+        judge_generated("show", may_show, causal_delivery.steps.SPECIFICATION)
 
 
 def test_a_wrong_step_is_told_instead_of_the_exception_that_follows():

@@ -117,7 +117,7 @@ def ticks(graph_of: GraphOf, *seeds: int) -> list[tuple[Any, ...]]:
     """
 
     def ambiguous(situation: tuple[Any, ...]) -> bool:
-        *_, expected, questions = situation
+        _, _, expected, questions, _ = situation
         wrong = {(repr(result), question) for result, question in questions if result != expected}
         return len(dict(wrong)) < len(wrong)
 
@@ -131,8 +131,18 @@ def _ticks(graph_of: GraphOf, seeds: tuple[int, ...]) -> Iterator[tuple[Any, ...
             clock, me = clocks[event.peer], chat.PEERS.index(event.peer)
             story = f"{event.peer}'s clock is {clock}. {event.told}"
             story += f" with the stamp {event.stamp}." if any(event.stamp) else "."
-            yield story, (clock, me, event.stamp), event.clock, _wrong_ticks(event, clock, me)
+            yield story, (clock, me, event.stamp), event.clock, _wrong_ticks(event, clock, me), _harm_of_tick
             clocks[event.peer] = event.clock
+
+
+def _harm_of_tick(clock: Vector) -> str:
+    return "The clock miscounts the events that its peer knows of, so it no longer tells what happened before."
+
+
+def _harm_of_order(is_before: bool) -> str:
+    if is_before:
+        return "Event b is taken to depend on event a, although a did not happen before it."
+    return "Event a may have caused event b, but a chat that trusts this result is free to show b first."
 
 
 def _wrong_ticks(event: _Event, clock: Vector, me: int) -> list[tuple[Any, str]]:
@@ -178,4 +188,4 @@ def _pairs(graph_of: GraphOf, seeds: tuple[int, ...]) -> Iterator[tuple[Any, ...
                 story += "a path only from b to a." if j in one.past else "no path between them."
                 peer = next(p for p, mine, theirs in zip(chat.PEERS, one.clock, other.clock) if mine > theirs)
                 question = f"a knows of more of {peer}'s events than b does. Is that possible if a happened before b?"
-            yield story, (one.clock, other.clock), i in other.past, {i not in other.past: question}
+            yield story, (one.clock, other.clock), i in other.past, {i not in other.past: question}, _harm_of_order
