@@ -200,6 +200,17 @@ WRONG = {
     "knows only the newest request": wrong(
         "retries", model=(MODEL_DEDUPLICATES, MODEL_DEDUPLICATES.replace(">", "!=")),
         pre_vote=("request.number <= number", "request.number == number")),
+    "runs a failed swap again": wrong(
+        "retries", model=(MODEL_DEDUPLICATES,
+                          MODEL_DEDUPLICATES.replace(":", " or self.sessions[client] == (number, False):"))),
+    "forgets a client after a missing key": wrong(
+        "retries", model=(MODEL_DEDUPLICATES,
+                          MODEL_DEDUPLICATES.replace(":", " or self.sessions[client][1] is None:"))),
+    "repeats an empty string as None": wrong(
+        "retries", model=("            if self.role == \"leader\":\n                newest,",
+                          "            elif self.sessions[client] == (number, ''):\n"
+                          "                self.sessions[client] = number, None\n"
+                          "            if self.role == \"leader\":\n                newest,")),
     "only the leader remembers requests": wrong(
         "retries", model=("newest, result = self.sessions[client]\n"
                           "                self.send(client, ClientReply(newest, "

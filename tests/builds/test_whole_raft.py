@@ -38,6 +38,8 @@ def test_empty_heartbeats_pass_unless_a_follower_commits_beyond_them():
     ("a heartbeat clears the vote", "Votes"),
     ("the vote is not saved", "Saved state"), ("commits an old term by counting", "Commits"),
     ("a deposed leader reads alone", "Linearizable"), ("runs a retry again", "Linearizable"),
+    ("runs a failed swap again", "Linearizable"), ("forgets a client after a missing key", "Linearizable"),
+    ("repeats an empty string as None", "Linearizable"),
     ("counts a vote twice", "Votes"), ("keeps the tail", "Log Matching"), ("never answers", "Requests are answered")])
 def test_a_classic_mistake_loses_its_step(name, title, monkeypatch):
     monkeypatch.setenv(HIDDEN_CHECK, "1")

@@ -11,7 +11,7 @@ from typing import Any
 
 from dslab.protocols.kv_store import COMMANDS, parse
 from dslab.sim import Network, Node, NodeError, System, message
-from dslab.sim.commands import as_task
+from dslab.sim.commands import Commands, as_task
 from dslab.sim.message import plain
 from dslab.sim.shown_as import attributes_of
 from dslab.sim.snapshot import keep
@@ -25,6 +25,7 @@ SHOWN_AS = ("election", "log")
 # What the Raft view also draws, if the class shows it in this form.
 OPTIONAL = (("leader", str), ("last_applied", int), ("store", dict), ("next_index", dict), ("match_index", dict))
 LATENCY, CLIENTS = (5, 15), 4
+TASK_COMMANDS = Commands(*COMMANDS.forms, "<word x>=", "<word x>:>")     # this task also allows empty values
 
 
 @message
@@ -59,7 +60,7 @@ def cluster(server: type[Node], nodes: int = 3, *, clients: int = CLIENTS, vote_
                     always=ALWAYS if vote_rules else WITHOUT_VOTE_RULES,
                     code=f"cluster({server.__name__}, {nodes}, {options})",
                     imports=f"from {__name__} import cluster")
-    return as_task(system, COMMANDS)
+    return as_task(system, TASK_COMMANDS)
 
 
 @lru_cache(maxsize=8)

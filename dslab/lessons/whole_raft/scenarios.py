@@ -19,6 +19,9 @@ from .steering import NEW_KEY, Missed, Run
 OWN_KEY = {"c1": "x", "c2": "y", "c3": "z", "c4": "w"}
 WRITERS = ["c2", "c3", "c4"]
 MOST_REPEATED = 40      # old messages that one run delivers again
+# These return False, None and, after SET_EMPTY, an empty string. A careless table takes each of them for "no result yet".
+FAILED_SWAP, MISSING_KEY, EMPTY_KEY = "s:ann>bob", "y", "e"
+SET_EMPTY = "e:>"       # a compare-and-set, because the checker's model for other keys treats "" and None as equal
 
 
 def _put(run: Run, client: str, to: str | None = None) -> str:
@@ -477,8 +480,7 @@ def retry_before_commit(run: Run, crash: bool = False) -> None:
 def late_request(run: Run) -> None:
     """A duplicate of a request arrives after the client's later requests."""
     leader, _ = _begin(run)
-    with run.catching(lambda source, _: source == "c1", "duplicate", "hold") as held:
-        run.call("c1", "x+=(#)", leader)
+    held = _call_with_copy(run, "x+=(#)", leader)
     run.call("c1", "x+=(#)")
     run.release(held)
     run.wait(150)
@@ -487,14 +489,53 @@ def late_request(run: Run) -> None:
 def two_late_requests(run: Run) -> None:
     """Duplicates of two requests arrive after both have been executed, the older one first."""
     leader, _ = _begin(run)
-    copies = []
-    for _ in range(2):
-        with run.catching(lambda source, _: source == "c1", "duplicate", "hold") as held:
-            run.call("c1", "x+=(#)", leader)
-        copies.append(held)
+    copies = [_call_with_copy(run, "x+=(#)", leader) for _ in range(2)]
     for held in copies:
         run.release(held)
         run.wait(150)
+
+
+def _call_with_copy(run: Run, command: str, leader: str) -> list[int]:
+    """Completes a request of c1, and returns its duplicates, which are still in transit."""
+    with run.catching(lambda source, _: source == "c1", "duplicate", "hold") as held:
+        run.call("c1", command, leader)
+    return held
+
+
+def late_failed_swap(run: Run) -> None:
+    """A duplicate of a compare-and-set that failed arrives when it would succeed."""
+    leader, _ = _begin(run)
+    copies = _call_with_copy(run, FAILED_SWAP, leader)
+    run.call("c2", "s=ann", leader)
+    run.release(copies)
+    run.wait(150)
+
+
+def late_after_empty_results(run: Run) -> None:
+    """Duplicates of appends arrive just after their client has received False, None or an empty string."""
+    leader, _ = _begin(run)
+    run.call("c2", SET_EMPTY, leader)
+    for command in (FAILED_SWAP, MISSING_KEY, EMPTY_KEY):
+        copies = _call_with_copy(run, "x+=(#)", leader)
+        run.call("c1", command, leader)
+        run.release(copies)
+        run.wait(80)
+
+
+def lost_empty_results(run: Run, restart: bool = False) -> None:
+    """The results False, None and an empty string are lost. On its retry, the failed compare-and-set would succeed."""
+    leader, _ = _begin(run)
+    run.call("c3", SET_EMPTY, leader)
+    commands = {"c1": FAILED_SWAP, "c2": MISSING_KEY, "c4": EMPTY_KEY}
+    with run.catching(lambda _, target: target in commands, "drop") as lost:
+        for client, command in commands.items():
+            run.ask(client, command, leader)
+        run.reach(lambda: {run.recorder.message_at(number).target for number in lost} == set(commands))
+    run.split(list(commands))
+    run.call("c3", "s=ann", leader)
+    if restart:
+        run.wait(120)
+        run.reboot(*run.servers)
 
 
 # ---- restarts
@@ -611,9 +652,11 @@ STEPS: dict[str, list[Scenario]] = {
                  Scenario(late_first_messages), Scenario(late_refusals)],
     "retries": [Scenario(lost_results), Scenario(retry_before_commit), Scenario(late_request),
                 Scenario(partial(lost_results, then="crash")), Scenario(partial(retry_before_commit, crash=True)),
-                _random("clients"), Scenario(retry_after_every_role), Scenario(two_late_requests)],
+                _random("clients"), Scenario(retry_after_every_role), Scenario(two_late_requests),
+                Scenario(late_failed_swap), Scenario(late_after_empty_results), Scenario(lost_empty_results)],
     "restarts": [Scenario(partial(two_candidates, between="restart")), Scenario(follower_returns),
-                 Scenario(power_cuts), Scenario(partial(lost_results, then="restart")), _random("crash", "restart")],
+                 Scenario(power_cuts), Scenario(partial(lost_results, then="restart")), _random("crash", "restart"),
+                 Scenario(partial(lost_empty_results, restart=True))],
     "mixed": [_random(*_ALL), _random(*_ALL, nodes=5)],
     "mixed with restarts": [_random(*_ALL, "restart", "restart", "restart"),
                             _random(*_ALL, "restart", "restart", "restart", nodes=5)],

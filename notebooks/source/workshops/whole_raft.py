@@ -67,7 +67,8 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # #### Clients
 #
 # A request arrives in `on_client_request(self, sender, m)`, with `m.number` and the string `m.command`. The client's
-# name, `sender`, never changes. Keys and values are short strings.
+# name, `sender`, never changes. Keys and values are short strings. A value may be empty: `x=` and `x:>` store the empty
+# string. The key then has a value, so a get returns `""` rather than `None`.
 #
 # | command | `parse(command)` | effect | result |
 # |---|---|---|---|
