@@ -11,7 +11,8 @@ from tests.builds.wrong_stores import BATCHING, FOLDER, LOG, WRONG
 
 CLASSIC = ["silent", "no-tie-break", "one-coordinator-twice-last-wins", "no-write-back", "half-is-enough",
            "write-without-query", "duplicate-acks-count", "wall-clock", "ack-before-the-disk",
-           "ids-reused-after-restart"]
+           "ids-reused-after-restart", "zero-is-not-written-back", "anything-replaces-zero",
+           "empty-answers-count-twice", "zero-is-not-loaded"]
 
 
 @pytest.mark.slow

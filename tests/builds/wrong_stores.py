@@ -45,6 +45,16 @@ WRONG = {
     "versions-as-text": wrong(PLAIN, CALM, "version > self.held(key)[0]", "str(version) > str(self.held(key)[0])"),
     "one-job-at-a-time": wrong(PLAIN, CALM, "self.count += 1", "self.count += 1; self.jobs = {}"),
     "zero-is-nothing": wrong(LOG, CALM, "if value is None else", "if not value else"),
+    "zero-is-not-written-back": wrong(PLAIN, PARTITIONS, 'job["acks"], job["value"] = [self.id], value',
+                                      'job["acks"], job["value"] = [self.id], value\n'
+                                      '        if job["new"] is None and not int(value or 0):\n'
+                                      '            return self.finish(name)'),
+    "anything-replaces-zero": wrong(PLAIN, MESSAGES, "if version > self.held(key)[0]:",
+                                    "if version > self.held(key)[0] or not int(self.held(key)[1] or 0):"),
+    "empty-answers-count-twice": wrong(PLAIN, MESSAGES, 'job["told"][sender] =',
+                                       'job["told"][sender if m.value else len(job["told"])] ='),
+    "zero-is-not-loaded": wrong(PLAIN, POWER, "self.starts += 1", "self.starts += 1; self.data = "
+                                "{key: held for key, held in self.data.items() if int(held[1])}"),
     "output-not-flushed": wrong(LOG, CALM, "body}), flush=True)", "body}), flush=dest == 'c0')"),
 
     "no-tie-break": wrong(PLAIN, CONCURRENT, "+ 1, self.id)", '+ 1, "")',

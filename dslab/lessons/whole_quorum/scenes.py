@@ -45,6 +45,12 @@ def _read_from_all_sides(d: Director, *keys: str) -> None:
         d.change(late, latency=LATENCY_MS)
 
 
+def with_zero(place: int, scene: Scene, d: Director) -> None:
+    """Plays a scene in which the write at this place stores 0, which a careless server takes for no value."""
+    d.plan_zero(place)
+    scene(d)
+
+
 # ---- without faults
 
 
@@ -203,11 +209,12 @@ def two_sides(d: Director) -> None:
     _read_everywhere(d, one, two)
 
 
-def _miss_writes(d: Director, doubled: bool) -> None:
+def _miss_writes(d: Director, doubled: bool, new_keys: bool = False) -> None:
     """A minority misses three writes. When it is back, its servers hear each other first."""
     most, few = d.servers[:d.majority], d.servers[d.majority:]
     one, two = d.key(), d.key()
-    d.wait(d.write(few[0], one), d.write(few[0], two))
+    if not new_keys:
+        d.wait(d.write(few[0], one), d.write(few[0], two))
     d.split(few)
     for _ in range(3):
         d.wait(d.write(most[0], one), d.write(most[0], two))
@@ -249,6 +256,7 @@ def half_written(share: float, d: Director) -> None:
 
 
 HALF_WRITTEN: list[Scene] = [partial(half_written, share) for share in (0.15, 0.3, 0.45, 0.6, 0.75, 0.9)]
+HALF_WRITTEN_ZEROS: list[Scene] = [partial(with_zero, 1, scene) for scene in HALF_WRITTEN[2:4]]
 
 
 def _reach_only(d: Director, few: Sequence[str], share: float, *requests: int) -> None:
@@ -454,13 +462,19 @@ def late_write(d: Director) -> None:
     d.wait(d.read(a, key))
 
 
-def doubled_answers(d: Director) -> None:
-    """Finds a first round that counts a server twice."""
+late_write_over_zero: Scene = partial(with_zero, 1, late_write)
+
+
+def doubled_answers(d: Director, *, new_keys: bool = False) -> None:
+    """Finds a first round that counts a server twice; with new keys, one that has answered "no value"."""
     few = d.servers[d.majority:]
     d.tell(f"A partition prevents three writes from reaching {_names(few)}. Then {few[0]} receives a read and a write "
            "while each message within that group arrives "
            "twice.", "Does a round count replies, or the servers that have replied?")
-    _miss_writes(d, doubled=True)
+    _miss_writes(d, doubled=True, new_keys=new_keys)
+
+
+doubled_empty_answers: Scene = partial(doubled_answers, new_keys=True)
 
 
 def doubled_acks(share: float, d: Director) -> None:
@@ -573,7 +587,7 @@ def blackouts(d: Director) -> None:
     for _ in range(3):
         d.wait(d.write(most[0], three), d.write(most[0], four))
     d.sleep(int(d.pace + d.now) - d.now)                   # a program's fsync ends at the next whole ms
-    d.wait(d.write(most[0], one), d.write(most[0], two))
+    d.wait(d.write(most[0], one), d.write(most[0], two, 0))     # a store must save and load 0 like any other value
     d.crash(*d.servers)
     d.restart(*d.servers)
     sides = [*few, *most][:d.majority], [*few, *most[::-1]][:d.majority]

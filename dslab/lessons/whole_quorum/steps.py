@@ -42,12 +42,14 @@ CONCURRENT = Step("Concurrent writes", [
     Run(3, 2, [scenes.twin_writers, *scenes.TWO_WRITERS, *scenes.ONE_COORDINATOR * 3, scenes.many_writers,
                *scenes.WRITERS_APART])])
 PARTITIONS = Step("Partitions", [
-    Run(4, 4, [scenes.two_sides, scenes.missed_writes, scenes.missed_writes, *scenes.HALF_WRITTEN, *scenes.STUCK]),
+    Run(4, 4, [scenes.two_sides, scenes.missed_writes, scenes.missed_writes, *scenes.HALF_WRITTEN, *scenes.STUCK,
+               *scenes.HALF_WRITTEN_ZEROS]),
     Run(5, 5, [scenes.two_sides, scenes.missed_writes, *scenes.HALF_WRITTEN, scenes.alone_for_long,
                *scenes.SAME_VALUES, scenes.write_during_read, *scenes.SMALL_MINORITIES])])
 MESSAGES = Step("Late and repeated messages", [
     Run(5, 7, [scenes.late_write, *scenes.SLOW_READS, scenes.late_round, scenes.old_answers, *scenes.SECOND_READS,
-               scenes.doubled_answers, *scenes.DOUBLED_ACKS, scenes.storm])])
+               scenes.doubled_answers, *scenes.DOUBLED_ACKS, scenes.storm, scenes.doubled_empty_answers,
+               scenes.late_write_over_zero])])
 CLOCKS = Step("Wrong clocks", [Run(3, 8, [scenes.wrong_clocks])], virtual=True)
 POWER = Step("Power failures", [
     Run(3, 9, [scenes.blackouts, scenes.written_back, scenes.interrupted_writes, scenes.answers_to_an_earlier_life,

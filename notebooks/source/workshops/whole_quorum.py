@@ -63,6 +63,9 @@ from dslab.programs import folder  # noqa: F401
 # | `"k3=7"` | Write `"7"` to the key `"k3"`. | `ClientReply(m.number, ok=True)` |
 # | `"k3"` | Read that key. | `ClientReply(m.number, ok=True, result="7")`, or `result=None` if it has no value |
 #
+# A read may return the value as a string or as an integer, so `"7"` and `7` are both right. The reply to a write may
+# carry any `result`, because the client ignores it.
+#
 # `self.id` is the server's name, and `self.peers` contains the names of the others. The attributes in `durable` are
 # written to disk when a handler returns, before its messages are sent. `on_start` runs every time the server starts.
 #
@@ -82,9 +85,9 @@ from dslab.programs import folder  # noqa: F401
 # - There are three, four or five servers, called n0, n1 and so on. A majority is more than half of them.
 # - Initially, no key has a value. Values are integers from 0 to a million, and the same value may be written more than
 #   once.
-# - Several clients may send requests to the same server at once, even for the same key. A client never repeats a
-#   request and never reuses a request number. It may abandon a request and send its next one. Messages to and from
-#   clients take at most 1 ms, and the network never loses them.
+# - Several clients may send requests to the same server at once, even for the same key. Each client numbers its own
+#   requests 1, 2, 3 and so on, so different clients use the same numbers. A client never repeats a request, but it may
+#   abandon one and send its next. Messages to and from clients take at most 1 ms, and the network never loses them.
 # - Messages between servers usually take 10 ms. They may arrive sooner, be lost, duplicated or reordered, or be delayed
 #   arbitrarily, even until after a restart. A link may fail in just one direction. No message is altered or forged.
 # - A server may send a message to itself. Such a message takes no time, is unaffected by network faults, and is not
