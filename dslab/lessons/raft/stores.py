@@ -16,11 +16,12 @@ from dslab.check.consistency.history import LEGAL, VIOLATION, check_history
 from dslab.check.invariants import first_violation
 from dslab.check.liveness.progress import settled
 from dslab.check.random_faults import Kind, random_schedule
-from dslab.protocols.kv_store import cases, one_group, parse, shards
+from dslab.protocols.kv_store import cases, one_group, parse, shards, specifications
 from dslab.protocols.raft import LATENCY
 from dslab.sim import DslabError, System, Trace, World, simulate, title
 from dslab.sim.case import Case, at
 from dslab.sim.feedback import feedback_lines
+from dslab.sim.specification import Specification
 from dslab.sim.wording import listed
 
 FAULTS: tuple[Kind, ...] = ("crash", "restart", "restart", "reboot", "partition", "heal", "loss", "duplicate", "pause")
@@ -113,6 +114,7 @@ class Trial:
     moves: bool
     CASES: Sequence[Case]
     RIGHT: str
+    SPECIFICATION: Specification | None = None
 
     def system(self, server: Any, case: Case) -> System:
         """The system for a case. In a random one, which has no question, latencies vary too."""
@@ -211,5 +213,7 @@ class Trial:
                 f"All {len(history)} requests received a result, and the history is linearizable.")
 
 
-SERVICE = Trial(one_group, False, cases.SERVICE, "Every request received a result, and every history was linearizable.")
-SHARDS = Trial(shards.two_groups, True, cases.SHARDS, "The shards moved, and every history was linearizable.")
+SERVICE = Trial(one_group, False, cases.SERVICE, "Every request received a result, and every history was linearizable.",
+                specifications.SERVICE)
+SHARDS = Trial(shards.two_groups, True, cases.SHARDS, "The shards moved, and every history was linearizable.",
+               specifications.SHARDS)

@@ -11,6 +11,7 @@ from dslab.sim.case import Case
 from dslab.sim.feedback import feedback_lines
 
 from . import protocol
+from .specification import SPECIFICATION  # noqa: F401
 from .steps_cases import CASES, SETTLED, random_case  # noqa: F401
 
 RIGHT = "Every write received a reply, and the tail had every confirmed write."

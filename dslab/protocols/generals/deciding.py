@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from itertools import product
+from random import Random
 from typing import Any
 
 from dslab.sim import DslabError, System, simulate
 from dslab.sim.case import Case, at
 from dslab.sim.feedback import with_question
 from dslab.sim.finding import Finding
+from dslab.sim.specification import Specification
 from dslab.sim.wording import listed
 
 from . import protocol
@@ -23,13 +25,28 @@ UNANSWERED = "Answer the exercise above and run its cell. Then run this cell aga
 _SILENCE = "The others count a missing message as one of the two orders. Which order must n2 count it as?"
 
 
-def _small_armies() -> Iterator[tuple[Any, ...]]:
-    for generals in (3, 4, 5):
-        for heard in product((ATTACK, RETREAT, None), repeat=generals - 1):
-            reports = {f"n{number}": word for number, word in enumerate(heard[1:], start=3)}
-            lead = sum(1 if word == ATTACK else -1 for word in heard)
-            yield f"There are {generals} generals.", (heard[0], reports), ATTACK if lead > 0 else RETREAT, {}
+def _draw_messages(random: Random) -> tuple[str | None, dict[str, str | None]]:
+    generals = random.choice([3, 4, 4, 5, 5, 6, 7, 10])
+    order, *reports = random.choices([ATTACK, RETREAT, None], [2, 1, 1], k=generals - 1)
+    return order, {f"n{number}": report for number, report in enumerate(reports, start=3)}
 
+
+def _decision(order: str | None, reports: dict[str, str | None]) -> str:
+    lead = sum(1 if word == ATTACK else -1 for word in [order, *reports.values()])
+    return ATTACK if lead > 0 else RETREAT
+
+
+def _story(order: str | None, reports: dict[str, str | None]) -> str:
+    return f"There are {len(reports) + 2} generals."
+
+
+def _harm(order: str | None, reports: dict[str, str | None], decision: str) -> str:
+    if decision not in (ATTACK, RETREAT):
+        return ""
+    return f"This lieutenant would {decision}, whereas one that follows the rule and has heard the same would not."
+
+
+SPECIFICATION = Specification(_draw_messages, _decision, 200, _story, _harm)
 
 # For `judge_calls`: the story, the arguments, the right result, and a question for each wrong one. The reader is n2.
 SITUATIONS: list[tuple[Any, ...]] = [
@@ -52,7 +69,6 @@ SITUATIONS: list[tuple[Any, ...]] = [
     ("There are five generals. The faulty commander tells n2 and n3 to attack, and n4 and n5 to retreat.",
      (ATTACK, {"n3": ATTACK, "n4": RETREAT, "n5": RETREAT}), RETREAT,
      {ATTACK: "n4 also counts two against two. What must all lieutenants do when there is no majority?"}),
-    *_small_armies(),
 ]
 
 

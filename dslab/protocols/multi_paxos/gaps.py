@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from itertools import product
+from collections.abc import Callable
+from random import Random
 from typing import Any
 
 from dslab.sim import DslabError, System, simulate
 from dslab.sim.case import Case, at
 from dslab.sim.finding import Finding
+from dslab.sim.specification import Specification
 
 from . import protocol as multi_paxos
 from .protocol import NO_OP, Command
 
-Answer = Callable[[list[dict[int, tuple]], int], Any]
+Reports = list[dict[int, tuple]]
+Answer = Callable[[Reports, int], Any]
 
 NOTHING = "no-op"
 UNANSWERED = "Answer the exercise above and run its cell. Then run this cell again to see your leader in action."
@@ -23,15 +25,39 @@ _FILL = "A server executes the slots in order. What does it do when it reaches a
 _HIGHEST = "The reports for slot {} differ. Which of these commands might already have been chosen?"
 
 
-def _small_reports() -> Iterator[tuple[Any, ...]]:
-    """Each of two promises reports nothing, an older or a newer proposal, for each of the slots 2 and 3."""
-    accepted = {2: {1: (_OLD, "y=2"), 2: (_NEW, NOTHING)}, 3: {1: (_OLD, "x=1"), 2: (_NEW, "z=3")}}
-    promises = [{2: second, 3: third} for third, second in product(range(3), repeat=2)]
-    for pair in product(promises, repeat=2):
-        reports = [{slot: accepted[slot][rank] for slot, rank in ranks.items() if rank} for ranks in pair]
-        plan = {slot: accepted[slot][rank][1] for slot in accepted if (rank := max(pair[0][slot], pair[1][slot]))}
-        yield "Two of three servers have promised.", (reports, 2), {2: NOTHING} | plan if plan else {}, []
+def _draw_reports(random: Random) -> tuple[Reports, int]:
+    first = random.choice([1, 2, 8])
+    ballots = [(counter, server) for counter in (1, 2, 9, 10) for server in ("n1", "n3")]
+    commands: dict[tuple[Any, ...], str] = {}  # a leader proposes only one command for each slot
+    reports: Reports = [{} for _ in range(random.randint(1, 4))]
+    for report in reports:
+        for slot in random.sample(range(first, first + 4), random.randint(0, 3)):
+            ballot = random.choice(ballots)
+            command = commands.setdefault((slot, ballot), random.choice(["x=1", "y=2", "z=3", NOTHING]))
+            report[slot] = (list(ballot), command)
+    return reports, first
 
+
+def _proposals(reports: Reports, first: int) -> dict[int, str]:
+    accepted = sorted((ballot, slot, command) for report in reports for slot, (ballot, command) in report.items())
+    latest = {slot: command for _, slot, command in accepted}
+    return {slot: latest.get(slot, NOTHING) for slot in range(first, max(latest, default=0) + 1)}
+
+
+def _story(reports: Reports, first: int) -> str:
+    return f"A majority has promised, and slot {first} is the first that the new leader has not executed."
+
+
+def _harm(reports: Reports, first: int, proposals: dict[int, str]) -> str:
+    for slot, command in _proposals(reports, first).items():
+        if slot not in proposals:
+            return f"Slot {slot} gets no proposal, so no server can execute it or any later slot."
+        if proposals[slot] != command and any(slot in report for report in reports):
+            return f"The leader overrides the latest proposal for slot {slot}, {command}, which may have been chosen."
+    return ""
+
+
+SPECIFICATION = Specification(_draw_reports, _proposals, 120, _story, _harm)
 
 # For `judge_calls`: the story, the arguments, the right result, and (wrong result, question) pairs.
 SITUATIONS: list[tuple[Any, ...]] = [
@@ -65,7 +91,6 @@ SITUATIONS: list[tuple[Any, ...]] = [
      ([{}, {}], 4), {},
      [(ValueError, "What is the highest reported slot if all reports are empty?"),
       ({4: NOTHING}, "No later slot is waiting. Is slot 4 a gap?")]),
-    *_small_reports(),
     ("Two clients have both sent x=1.", ([{9: (_OLD, "x=1")}, {10: (_OLD, "x=1")}], 9), {9: "x=1", 10: "x=1"},
      [({9: "x=1", 10: NOTHING}, "x=1 may have been chosen in both slots. Does one slot say anything about another?")]),
     ("There have been many ballots.", ([{1: ([9, "n3"], "z=3")}, {1: ([10, "n1"], "x=1")}], 1), {1: "x=1"},

@@ -14,7 +14,8 @@ from dslab.sim import ClientReply, Network, Node, System
 from dslab.sim.feedback import Condition
 from dslab.sim.staging import Staging
 
-from ..returned import Decision, exactly, small_inputs
+from ..returned import Decision, exactly, small_inputs, specified_by
+from . import acceptor_specification
 from . import protocol as paxos
 
 
@@ -86,6 +87,7 @@ def asked(nodes=5, *, acceptor=Acceptor, proposer=Asked, clients=1, **options):
                   imports="from dslab.protocols import paxos")
 
 
+@specified_by(acceptor_specification.SPECIFICATION)
 def accepting(answer, nodes=5, **options):
     """Returns a Paxos system whose acceptors run your class.
 

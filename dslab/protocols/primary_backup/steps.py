@@ -1,12 +1,13 @@
-"""The exercise: the rule by which the view service gives out the roles. `judge_calls` takes SITUATIONS."""
+"""The exercise: the rule by which the view service gives out the roles. Its check tries SITUATIONS first."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from itertools import permutations, product
+from collections.abc import Callable
+from random import Random
 from typing import Any
 
 from dslab.sim import simulate
+from dslab.sim.specification import Specification
 
 from . import protocol, shortcuts
 
@@ -15,16 +16,38 @@ Rule = Callable[[str, str | None, bool, list[str]], tuple[str, str | None]]
 RIGHT = "Your view service replaces a server whenever it can, and never chooses a primary that may lack a write."
 
 
-def _small_views() -> Iterator[tuple[Any, ...]]:
-    """Yields each list of running servers out of four, with and without a backup and a confirmation."""
-    for size in range(5):
-        for running in permutations(("n1", "n2", "n3", "n4"), size):
-            for backup, confirmed in product(("n2", None), (True, False)):
-                ranked = [server for server in dict.fromkeys(("n3", backup, *running)) if server in running]
-                has_all_writes = "n3" in running or (confirmed and backup in running)
-                roles = (*ranked, None)[:2] if has_all_writes else ("n3", backup)
-                yield "n3 is the primary of the current view.", ("n3", backup, confirmed, list(running)), roles
+def _draw_view(random: Random) -> tuple[str, str | None, bool, list[str]]:
+    servers = random.sample(["n1", "n2", "n3", "n4", "n10"], random.randint(2, 5))
+    primary, backup = random.sample(servers, 2)
+    running = [server for server in servers if random.random() < 0.65]
+    return primary, backup if random.random() < 0.75 else None, random.random() < 0.6, running
 
+
+def _next_roles(primary: str, backup: str | None, confirmed: bool, running: list[str]) -> tuple[str | None, ...]:
+    can_take_over = confirmed and backup in running
+    if primary not in running and not can_take_over:
+        return primary, backup
+    ranked = [server for server in dict.fromkeys((primary, backup, *running)) if server in running]
+    return (*ranked, None)[:2]
+
+
+def _story(primary: str, backup: str | None, confirmed: bool, running: list[str]) -> str:
+    return f"{primary} is the primary of the current view, and it is {'running' if primary in running else 'silent'}."
+
+
+def _harm(primary: str, backup: str | None, confirmed: bool, running: list[str], roles: tuple[Any, ...]) -> str:
+    new_primary, new_backup = roles
+    up_to_date = (primary, backup) if confirmed else (primary,)
+    if new_primary in running and new_primary not in up_to_date:
+        return f"{new_primary} may lack confirmed writes, which would be lost if it became the primary."
+    if new_primary in running and new_backup is not None and new_backup not in running:
+        return f"The primary waits for its backup before each reply, but {new_backup} is silent."
+    if new_primary == primary and primary not in running and confirmed and backup in running:
+        return f"The clients wait for the silent {primary}, although {backup} has every confirmed write."
+    return ""
+
+
+SPECIFICATION = Specification(_draw_view, _next_roles, 150, _story, _harm)
 
 SITUATIONS = (
     ("All three servers are running.", ("n1", "n2", True, ["n1", "n2", "n3"]), ("n1", "n2"),
@@ -62,7 +85,6 @@ SITUATIONS = (
     ("The primary is silent, and only its backup is left.", ("n3", "n1", True, ["n1"]), ("n1", None),
      {("n3", "n1"): "n1 has every confirmed write. Why should the clients wait for n3?",
       IndexError: "Which backup do you return if no server is idle?"}),
-    *_small_views(),
 )
 
 

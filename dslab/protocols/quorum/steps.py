@@ -17,7 +17,7 @@ from dslab.protocols.returned import specified_by
 from dslab.sim import Network, System
 from dslab.sim.assumptions import CRASH_STOP, assumes
 
-from . import abd, generated_reads
+from . import abd, generated_reads, write_specification
 from . import protocol as quorum
 from .properties import ALWAYS, ATOMIC, EVENTUALLY, STORED
 
@@ -175,6 +175,7 @@ class Restarted(Repaired):
 # ---- clusters
 
 
+@specified_by(write_specification.SPECIFICATION)
 def writing(server, nodes=3, **options):
     """Returns a quorum store of `nodes` servers that run your class `server`, and checks only its writes.
 

@@ -11,8 +11,8 @@ from typing import Any
 from dslab.protocols.as_code import keywords
 from dslab.sim import Network, Node, System, Violation, simulate, title, violation
 
-from ..returned import small_inputs
-from . import membership, practice_cases, reads, snapshots
+from ..returned import small_inputs, specified_by
+from . import membership, practice_cases, reads, snapshots, snapshots_specification
 from . import protocol as raft
 from .configuration import Configuration, joint_vote
 from .properties import start, tell
@@ -209,10 +209,11 @@ def _after_snapshot(server: type, follower: dict[str, Any], snapshot: dict[str, 
     trace = simulate(System({"n1": Leader, "n2": server}, network=Network(latency=5)), seed=1, until=100)
     shown = trace.state_at(len(trace) - 1)["n2"]
     return {"last index": shown["snapshot_index"] + len(shown["log"]),
-            "store falls back": shown["last_applied"] < min(follower["commit_index"], snapshot["last_index"])}
+            "store falls back": shown["last_applied"] < follower["commit_index"]}
 
 
 # Runs hardly reach these states, because our leaders always send all entries that a follower lacks.
+@specified_by(snapshots_specification.SPECIFICATION)
 @small_inputs(lambda: practice_cases.LOGS_AND_SNAPSHOTS, through=_after_snapshot)
 def installing(server: type, nodes: int = 3, **options: Any) -> System:
     """Returns a cluster of your `server` class, with properties that check how it installs a snapshot.

@@ -7,7 +7,6 @@ from typing import Any
 from dslab.sim.case import Case
 from dslab.sim.case import at as _at
 
-from . import small_states
 from .cases import _stands
 
 # ---- may_answer(term, applied_term, asked, confirmed, size)
@@ -39,7 +38,6 @@ READS = [
      {False: "In a cluster of five, how many servers form a majority?"}),
     ("n1 is the leader of four servers. Only n2 has confirmed the read's round.",
      (1, 1, 1, {"n2": 1}, 4), False, {True: "Are two of four servers a majority?"}),
-    *small_states.reads(),
 ]
 
 # ---- may_decide(agreed, old, new)
@@ -69,7 +67,6 @@ DECISIONS = [
      {True: "Are two of four servers a majority?"}),
     ("No change is under way. n1 and n3 vote for n3.", (["n3", "n1"], _THREE, _THREE), True,
      {False: "In a cluster of three, how many servers form a majority?"}),
-    *small_states.decisions(),
 ]
 
 # ---- on_install_snapshot; servers take a snapshot after four entries

@@ -77,24 +77,3 @@ def commits() -> Iterator[tuple[Any, ...]]:
             server = Server(term=3, log_terms=log, commit_index=committed, match_index=match_index)
             story = f"n1 leads {size} servers, so a quorum is {size // 2 + 1} of them."
             yield story, (server,), index, dict.fromkeys(range(3), "Which entries from term 3 does a quorum hold?")
-
-
-def reads() -> Iterator[tuple[Any, ...]]:
-    """Yields a read of round 2 in up to five servers. A follower is silent, or has confirmed round 1, 2 or 3."""
-    for size, applied_term in product(range(2, 6), (2, 1, 0)):
-        for rounds in combinations_with_replacement(range(4), size - 1):
-            confirmed = {f"n{number}": last for number, last in enumerate(rounds, start=2) if last}
-            is_ready = applied_term == 2 and rounds[(size - 1) // 2] >= 2
-            yield f"n1 leads {size} servers.", (2, applied_term, 2, confirmed, size), is_ready, {}
-
-
-def decisions() -> Iterator[tuple[Any, ...]]:
-    """Yields each change among up to four servers: each leaves, stays or joins, and agrees or not."""
-    for size in (2, 3, 4):
-        for kinds in combinations_with_replacement(product(("leaves", "stays", "joins"), (1, -1)), size):
-            vote = {f"n{number}": kind[1] for number, kind in enumerate(kinds, start=1)}
-            old = [name for name, kind in zip(vote, kinds, strict=True) if kind[0] != "joins"]
-            new = [name for name, kind in zip(vote, kinds, strict=True) if kind[0] != "leaves"]
-            if old and new and (agreed := [name for name in vote if vote[name] > 0]):
-                lead = min(sum(vote[name] for name in servers) for servers in (old, new))
-                yield "Some servers have stored an entry.", (agreed, old, new), lead > 0, {}

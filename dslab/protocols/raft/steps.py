@@ -20,8 +20,9 @@ from dslab.sim import Client, ClientReply, MessageRecord, Network, Node, System
 from dslab.sim.assumptions import CRASH_STOP, assumes
 from dslab.sim.commands import WRITE_AND_READ, Commands
 
-from ..returned import is_whole, yes_or_no
+from ..returned import is_whole, specified_by, yes_or_no
 from . import protocol as raft
+from . import steps_specifications
 from .properties import ALWAYS, election_safety, leader_append_only, log_matching
 from .steps_properties import (
     answered_is_committed,
@@ -342,6 +343,7 @@ class Customer(Client):
 _ELECTIONS = (election_safety, nobody_follows_the_past, who_follows_is_no_candidate, elected_once)
 
 
+@specified_by(steps_specifications.election(Elected))
 def electing(server, nodes=3, **options):
     """Returns a Raft cluster of `nodes` servers that run your class `server`, and checks their elections.
 
@@ -353,6 +355,7 @@ def electing(server, nodes=3, **options):
     return _cluster("electing", watched(server), nodes, (*_ELECTIONS, *votes), options)
 
 
+@specified_by(steps_specifications.replication(Replicated))
 def replicating(server, nodes=3, **options):
     """Returns a Raft cluster of `nodes` servers that run your class `server`, and checks their log replication.
 
@@ -363,6 +366,7 @@ def replicating(server, nodes=3, **options):
     return _cluster("replicating", server, nodes, promises, options)
 
 
+@specified_by(steps_specifications.commitment(Committed))
 def committing(server, nodes=3, **options):
     """Returns a Raft cluster of `nodes` servers that run your class `server`, and checks how they commit entries.
 
@@ -374,6 +378,7 @@ def committing(server, nodes=3, **options):
     return _cluster("committing", server, nodes, (*promises, *majority), options)
 
 
+@specified_by(steps_specifications.restart(Restarted))
 def restarting(server, nodes=3, **options):
     """Returns a Raft cluster of `nodes` servers that run your class `server`, and checks that they survive restarts.
 

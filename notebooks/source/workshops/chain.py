@@ -142,7 +142,9 @@ Lab(chain.cluster(3, server=server, clients=2, latency=10, disk=0), until=1_800,
 #   list.
 # - `me.hist` lists this server's writes in order. The first `me.acknowledged` of them are not open.
 # - `me.pass_on(server, index)` sends `me.hist[index]` to a server.
-# - `me.confirm(index)` confirms that write to its client and sends the acknowledgement back along the chain.
+# - `me.confirm(index)` confirms that write to its client and sends the acknowledgement back along the chain. The
+#   acknowledgement also covers all earlier writes, so they stop being open, but their clients get no reply from this
+#   call. Each write therefore needs a call of its own.
 #
 # Send only open writes, never skip a server, and never lose a confirmed write. A server that has been removed must do
 # nothing.
@@ -498,22 +500,15 @@ def choose_roles(primary, backup, confirmed, running):
 import dslab
 import dslab.protocols.primary_backup
 
-dslab.judge_calls("choose-the-primary", choose_roles, dslab.protocols.primary_backup.steps.SITUATIONS,
-                  right=dslab.protocols.primary_backup.steps.RIGHT, minutes=10)
+dslab.judge_generated("choose-the-primary", choose_roles, dslab.protocols.primary_backup.steps.SPECIFICATION,
+                      first=dslab.protocols.primary_backup.steps.SITUATIONS,
+                      right=dslab.protocols.primary_backup.steps.RIGHT, minutes=10)
 
 # %% name="choose-the-primary-hidden" tags=["hidden"] points=1 title="The same holds for other servers"
 import dslab
+import dslab.protocols.primary_backup
 
-dslab.judge_calls("choose-the-primary", choose_roles, [
-    ("Five servers are running.", ("n4", "n5", False, ["n1", "n2", "n3", "n4", "n5"]), ("n4", "n5")),
-    ("The primary n2 is silent.", ("n2", "n5", True, ["n3", "n4", "n5"]), ("n5", "n3")),
-    ("The primary n4 is silent during a transfer.", ("n4", "n2", False, ["n1", "n2", "n5"]), ("n4", "n2")),
-    ("The backup n1 is silent during a transfer.", ("n5", "n1", False, ["n2", "n4", "n5"]), ("n5", "n2")),
-    ("Only idle servers are running.", ("n3", "n4", True, ["n1", "n2", "n5"]), ("n3", "n4")),
-    ("The primary n5 is silent.", ("n5", "n1", True, ["n1", "n4"]), ("n1", "n4")),
-    ("No server is running.", ("n2", "n3", True, []), ("n2", "n3")),
-    ("The primary n4 is alone.", ("n4", None, True, ["n4"]), ("n4", None)),
-])
+dslab.judge_generated("choose-the-primary", choose_roles, dslab.protocols.primary_backup.steps.SPECIFICATION, seed=7303)
 
 # %% [markdown] name="primary-own-task" tags=["play"]
 # ### Your view service at work

@@ -176,8 +176,9 @@ def decide(order, reports):
 # %% name="follow-the-majority-check" tags=["check"] points=3 title="Follows the majority, even when messages are missing"
 import dslab
 
-dslab.judge_calls("follow-the-majority", decide, dslab.generals.deciding.SITUATIONS, minutes=10,
-                  right="Your lieutenant follows the majority, and it retreats if there is none.")
+dslab.judge_generated("follow-the-majority", decide, dslab.generals.deciding.SPECIFICATION,
+                      first=dslab.generals.deciding.SITUATIONS, minutes=10,
+                      right="Your lieutenant follows the majority, and it retreats if there is none.")
 
 # %% name="follow-the-majority-lies" tags=["check"] points=1 title="Four generals withstand any lie told by one of them"
 import dslab
@@ -187,14 +188,7 @@ dslab.judge_search("follow-the-majority", decide, dslab.generals.deciding.search
 # %% name="follow-the-majority-hidden" tags=["hidden"] points=1 title="Decides in armies of other sizes"
 import dslab
 
-dslab.judge_calls("follow-the-majority", decide, [
-    ("Three generals disagree.", ("attack", {"n2": "retreat"}), "retreat"),
-    ("Three generals agree.", ("attack", {"n2": "attack"}), "attack"),
-    ("One of five is silent.", ("attack", {"n2": None, "n3": "attack", "n5": "attack"}), "attack"),
-    ("Two of six say attack.", ("attack", {"n2": "attack", "n3": None, "n4": None, "n5": "retreat"}), "retreat"),
-    ("Three of six say attack.", ("retreat", {"n2": "attack", "n3": None, "n4": "attack", "n6": "attack"}), "attack"),
-    ("Seven are split.", (None, {"n2": "attack", "n3": "attack", "n4": "attack", "n5": None, "n6": None}), "retreat"),
-])
+dslab.judge_generated("follow-the-majority", decide, dslab.generals.deciding.SPECIFICATION, seed=7304)
 
 # %% [markdown] name="generals-own-task" tags=["experiment"]
 # ### Your lieutenants at work

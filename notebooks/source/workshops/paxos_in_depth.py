@@ -798,21 +798,14 @@ def take_over(reports, first):
 # %% name="fill-the-gap-check" tags=["check"] points=4 title="Keeps the reported commands and fills the gaps"
 import dslab
 
-dslab.judge_calls("fill-the-gap", take_over, dslab.multi_paxos.gaps.SITUATIONS, minutes=15,
-                  right="Your leader leaves no gap, and it keeps every command that may be chosen.")
+dslab.judge_generated("fill-the-gap", take_over, dslab.multi_paxos.gaps.SPECIFICATION,
+                      first=dslab.multi_paxos.gaps.SITUATIONS, minutes=15,
+                      right="Your leader leaves no gap, and it keeps every command that may be chosen.")
 
 # %% name="fill-the-gap-hidden" tags=["hidden"] points=1 title="Does so for other logs"
 import dslab
 
-dslab.judge_calls("fill-the-gap", take_over, [
-    ("Each server has the latest proposal for another slot.",
-     ([{7: ([3, "n2"], "a=1"), 9: ([1, "n1"], "k=5")}, {7: ([2, "n3"], "b=2"), 9: ([2, "n3"], "c=3")},
-       {12: ([1, "n1"], "d=4")}], 6),
-     {6: "no-op", 7: "a=1", 8: "no-op", 9: "c=3", 10: "no-op", 11: "no-op", 12: "d=4"}),
-    ("An earlier leader has proposed a no-op.",
-     ([{2: ([9, "n3"], "q=8")}, {2: ([10, "n2"], "no-op"), 3: ([10, "n2"], "r=9")}], 2), {2: "no-op", 3: "r=9"}),
-    ("Three servers report nothing.", ([{}, {}, {}], 1), {}),
-])
+dslab.judge_generated("fill-the-gap", take_over, dslab.multi_paxos.gaps.SPECIFICATION, seed=7305)
 
 # %% [markdown] name="multi-paxos-own-task" tags=["play"]
 # ### Your leader at work

@@ -310,20 +310,15 @@ def may_answer(term, applied_term, asked, confirmed, size):
 # %% name="confirm-the-leader-check" tags=["check"] points=4 title="Reads are fresh and wait no longer than they must"
 import dslab
 
-dslab.judge_calls("confirm-the-leader", may_answer, dslab.raft.practice_cases.READS, minutes=15,
-                  right="Your leader answers as soon as it knows that its store is up to date.")
+dslab.judge_generated("confirm-the-leader", may_answer, dslab.raft.practice_specifications.READS,
+                      first=dslab.raft.practice_cases.READS, minutes=15,
+                      right="Your leader answers as soon as it knows that its store is up to date.")
 
 # %% name="confirm-the-leader-hidden" tags=["hidden"] points=1 title="The same holds in other terms, rounds and clusters"
 import dslab
 
-dslab.judge_calls("confirm-the-leader", may_answer, [
-    ("Four of seven agree.", (6, 6, 9, {"n2": 9, "n3": 12, "n5": 8, "n7": 10}, 7), True),
-    ("Three of seven agree.", (6, 6, 9, {"n2": 9, "n3": 12, "n5": 8, "n7": 2}, 7), False),
-    ("All agree with a new leader.", (7, 4, 2, {"n1": 2, "n2": 2, "n4": 3, "n5": 2}, 5), False),
-    ("Nothing is applied yet.", (1, 0, 1, {"n1": 1, "n3": 1}, 3), False),
-    ("Three of six agree.", (2, 2, 5, {"n2": 5, "n6": 6}, 6), False),
-    ("Three of four agree.", (5, 5, 11, {"n1": 11, "n4": 13}, 4), True),
-], minutes=15)
+dslab.judge_generated("confirm-the-leader", may_answer, dslab.raft.practice_specifications.READS, seed=7301,
+                      minutes=15)
 
 # %% [markdown] name="reads-play-task" tags=["play"]
 # ### Your leader asks first
@@ -497,20 +492,15 @@ def may_decide(agreed, old, new):
 # %% name="add-two-servers-check" tags=["check"] points=4 title="No two groups can decide separately"
 import dslab
 
-dslab.judge_calls("add-two-servers", may_decide, dslab.raft.practice_cases.DECISIONS, minutes=10,
-                  right="Every group that you accept shares a server with each old and each new majority.")
+dslab.judge_generated("add-two-servers", may_decide, dslab.raft.practice_specifications.DECISIONS,
+                      first=dslab.raft.practice_cases.DECISIONS, minutes=10,
+                      right="Every group that you accept shares a server with each old and each new majority.")
 
 # %% name="add-two-servers-hidden" tags=["hidden"] points=1 title="The same holds for other changes"
 import dslab
 
-dslab.judge_calls("add-two-servers", may_decide, [
-    ("All are replaced, and two of each agree.", ([*"abde"], [*"abc"], [*"def"]), True),
-    ("All are replaced, and one new server agrees.", ([*"abcd"], [*"abc"], [*"def"]), False),
-    ("Five become three, and two agree.", ([*"ab"], [*"abcde"], [*"abc"]), False),
-    ("Five become three, and those that leave agree.", ([*"cde"], [*"abcde"], [*"abc"]), False),
-    ("Five become seven, and four agree.", ([*"gcab"], [*"abcde"], [*"abcdefg"]), True),
-    ("Four become six, and half of the old agree.", ([*"abef"], [*"abcd"], [*"abcdef"]), False),
-], minutes=10)
+dslab.judge_generated("add-two-servers", may_decide, dslab.raft.practice_specifications.DECISIONS, seed=7302,
+                      minutes=10)
 
 # %% [markdown] name="members-grows-task" tags=["play"]
 # ### Your cluster grows
@@ -639,8 +629,9 @@ Lab(raft.prevote.cluster(3) if ask_first else raft.cluster(3), seed=case.seed, s
 #
 # Complete the method that a follower runs when it receives a snapshot. Afterwards, its snapshot and its log must fit
 # together. The follower must not lose a later entry that the leader also has, because the leader may have counted that
-# copy. However, if the follower's log disagrees with the snapshot, no entry of that log may be kept. A late snapshot
-# must not roll the store back to before that snapshot's last entry.
+# copy. However, if the follower's log disagrees with the snapshot, no entry of that log may be kept. A snapshot can
+# also arrive late, when the follower has already applied everything in it. It must then not roll back the store or
+# `self.commit_index` at all.
 #
 # - `m.last_index` and `m.last_term` describe the last entry included in the snapshot, and `m.state` is the snapshot's
 #   content.
@@ -780,8 +771,11 @@ dslab.verify("cut-the-log", Installing, dslab.raft.practice.installing, like=dsl
 # %% name="cut-the-log-hidden" tags=["hidden"] points=1 title="The same holds for other servers and snapshots"
 import dslab
 
-dslab.verify("cut-the-log", Installing,
-             lambda *given, **options: dslab.raft.practice.installing(*given, **options, snapshot_after=2),
+@dslab.protocols.returned.specified_by(dslab.raft.snapshots_specification.SPECIFICATION)
+def dslab_installing(*given, **options):
+    return dslab.raft.practice.installing(*given, **options, snapshot_after=2)
+
+dslab.verify("cut-the-log", Installing, dslab_installing,
              like=lambda *given, **options: dslab.raft.practice.installed(*given, **options, snapshot_after=2),
              cases=dslab.raft.cases.rotated(dslab.raft.practice_cases.SNAPSHOTS, 1, 21), minutes=20)
 
