@@ -116,12 +116,12 @@ def first_change(old: Trace, new: Trace) -> tuple[float, list[str]]:
                    "run its cell or save its file."]
     which, shorter = ("old", old) if len(old) < len(new) else ("new", new)
     ms = shorter.events[-1].time_us / 1000
-    return ms, [f"The runs are identical until the last event of the {which} one, at {ms:g} ms."]
+    return ms, [f"The runs are identical until the last event of the {which} one, at {int(ms)} ms."]
 
 
 def _moment(trace: Trace, event: Event) -> str:
     what = occasion(trace, event).replace("takes a step", f"has an event of type `{event.kind}`")
-    return f"At {event.time_us / 1000:g} ms, {what}."
+    return f"At {event.time_us // 1000} ms, {what}."
 
 
 def _delays(here: Event, there: Event) -> Iterator[Difference]:
