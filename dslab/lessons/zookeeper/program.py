@@ -71,6 +71,10 @@ class Program:
         self.writes, self.ended, self.log = [], False, Log()
         self._send(self.lines)
 
+    def hurry(self) -> None:
+        """From its next job on, each `time.sleep` seems to last a minute but returns almost at once."""
+        self._send(client_process.HURRY)
+
     def allow(self, fail: bool = False) -> None:
         """Lets the write go on before which it stands; with `fail`, that raises an exception instead."""
         self.ready, self._allowed = False, not fail

@@ -20,6 +20,7 @@ _AWKWARD_LINES = [" Zoë ", "", " Zoë "]
 _LATECOMER = "c0"  # arrives last but sorts first, so a line that is sorted by name lets it in beside the holder
 _SKIPPED = 9  # numbers, so that the line does not begin at 0, and its second number has another digit
 _MANY_TRIES, _LONG_JOB = 25, 2.5  # a long job lasts for so many requests of a waiting client, or so many seconds
+_HURRIED_TRIES = 150  # fewer than the requests after which the tap slows a client down
 _TOO_MANY, _QUIET = 4, 0.5  # requests, in so many seconds
 _RARE = 5  # seconds after which a waiting client may look again, as the task says
 _AT_ONCE = 0.4  # seconds of a client's own time, for a step that has nothing to wait for
@@ -69,7 +70,20 @@ def race(trial: Trial, size: int) -> str:
     second.tap.trap = None
     trial.returns(second)
     trial.all_finish()
+    _holds_for_hours(trial, first, second)
     return "Two clients requested the lock at the same moment, and one of them waited."
+
+
+def _holds_for_hours(trial: Trial, holder: Program, waiter: Program) -> None:
+    """A waiting client must neither give up nor break the lock, however long a live holder keeps it."""
+    trial.story = (f"{holder.name} holds the lock for a job that takes hours, and {waiter.name} is waiting. The check "
+                   f"advances {waiter.name}'s clock whenever it sleeps.")
+    trial.takes_lock(holder, _LINES)
+    enough = waiter.tap.replies + _HURRIED_TRIES
+    waiter.hurry()
+    trial.asks(waiter, _LINES)
+    trial.wait(lambda: waiter.tap.replies > enough, waiter, patience=_LONG_JOB)
+    trial.all_finish()
 
 
 def owner_crashes(trial: Trial, size: int) -> str:

@@ -169,7 +169,7 @@ with ZooKeeperLab(chart=False) as lab:
 # Write `with_lock`, which acquires the lock `/lock`, runs the job once, and releases the lock. Don't use kazoo's
 # `Lock`, `Election` or `Semaphore`.
 #
-# - While another client holds the lock, retry every 0.1 seconds, using `time.sleep`.
+# - While another client holds the lock, retry every 0.1 seconds, using `time.sleep`. A job may take hours.
 # - Two clients may ask for the lock at the same moment.
 # - Release the lock even if the job raises an exception. You need not catch the exception.
 # - If the holder crashes, the lock must free itself.
