@@ -47,6 +47,8 @@ WAN: Table = {(1, 1): (3.7, 55.2), (1, 2): (0.1, 170.8), (1, 3): (0.0, 248.2),
 SSD: Table = {(1, 1): (0.0, 1.3), (1, 2): (0.0, 2.3), (1, 3): (0.0, 4.7),
               (2, 1): (0.0, 2.2), (2, 2): (0.0, 3.2), (2, 3): (0.0, 5.6),
               (3, 1): (0.0, 4.9), (3, 2): (0.0, 5.9), (3, 3): (0.0, 8.2)}
+# Invented, so that the visible check also has a store with more than three replicas.
+_FOUR: Table = {(r, w): (2.0 * max(0, 4 - r - w), 3.0 * r + 7.0 * w) for r, w in product(range(1, 5), repeat=2)}
 
 _FASTER = "This pair is fresh enough, but it is not the fastest such pair. Does your function compare them all?"
 _UNSEEN = ("No stale read was measured with this pair. However, a write may have reached only n1 when a read queries "
@@ -75,4 +77,9 @@ SITUATIONS = [
     Situation("In a store with slow writes, you accept 1 stale read in 1,000.",
               (YMMR | {(1, 2): (0.8, 450.8)}, 3, 1, 0), (3, 1),
               {(1, 2): "This pair waits for the fewest replicas. Does the table say that it is the fastest?"}),
+    Situation("With four replicas, no read may ever be stale, and one replica may be down.", (_FOUR, 4, 0, 1), (3, 2),
+              {(3, 1): "There are four replicas here. Must a read of three meet a write to one?",
+               (2, 2): "There are four replicas here. Must a read of two meet a write to two?"}),
+    Situation("With four replicas, no read may ever be stale, and two replicas may be down.", (_FOUR, 4, 0, 2), None,
+              {(2, 2): "There are four replicas here. Must a read of two meet a write to two?"}),
 ]

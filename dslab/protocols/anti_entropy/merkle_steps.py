@@ -57,7 +57,15 @@ def _story(mine: Hashes, theirs: Hashes, depth: int) -> str:
     return f"The depth is {depth}. The hashes of {list(theirs)} arrive, and those of {differ} differ from yours."
 
 
-@specified_by(Specification(_draw_step, _right_steps, draws=50, story=_story))
+def _harm(mine: Hashes, theirs: Hashes, depth: int, found: Any) -> str:
+    named = [name for names in found for name in names]
+    for node in theirs:
+        if theirs[node] != mine[node] and not any(name.startswith(node) for name in named):
+            return f"The comparison does not follow up on {node!r}, so the entries that differ there are not repaired."
+    return ""
+
+
+@specified_by(Specification(_draw_step, _right_steps, draws=50, story=_story, harm=_harm))
 def differing(answer, nodes=2, **options):
     """Returns a system of sites that call your function to decide which nodes of a Merkle tree to compare next.
 

@@ -284,7 +284,14 @@ def _draw_copies(random: Random) -> tuple[list[tuple[int, str]], dict[str, str],
     return points, hosts, position, random.randint(1, 5)
 
 
-@specified_by(Specification(_draw_copies, _allowed_copies, draws=60))
+def _copies_harm(points: list[tuple[int, str]], hosts: dict[str, str], position: int, copies: int, found: Any) -> str:
+    used_hosts = [hosts[server] for server in found]
+    if shared := [host for host in used_hosts if used_hosts.count(host) > 1]:
+        return f"If host {shared[0]} fails, the key loses several replicas at once."
+    return ""
+
+
+@specified_by(Specification(_draw_copies, _allowed_copies, draws=60, harm=_copies_harm))
 @small_inputs(_small_copies, decision=Decision(_allowed_copies))
 def copying(answer, nodes=6, *, clients=1):
     """Returns a replicated hash table that calls your function to place the replicas on different hosts.

@@ -40,4 +40,14 @@ def _fastest(table: Table, n: int, most_stale: float, crashes: int) -> tuple[int
     return None
 
 
-SPECIFICATION = Specification(_draw, _fastest, draws=120)
+def _harm(table: Table, n: int, most_stale: float, crashes: int, found: tuple[int, int] | None) -> str:
+    if found not in table:
+        return ""
+    if max(found) > n - crashes:
+        return "After the crashes that the store must tolerate, too few replicas are left for this pair."
+    if _fastest({found: table[found]}, n, most_stale, crashes) is None:
+        return "This pair allows more stale reads than the website tolerates."
+    return "The website waits longer than it has to."
+
+
+SPECIFICATION = Specification(_draw, _fastest, draws=120, harm=_harm)
