@@ -12,7 +12,7 @@ from .stage import LINE
 from .tap import Trap
 from .trial import Trial
 
-_MOST_REQUESTS = 12  # that are tried of one job; the model answer makes five
+_MOST_REQUESTS = 12  # that are tried of one job; the model answer makes five for one line
 
 
 def lose_each_reply(trial: Trial, client: Program) -> None:
@@ -23,7 +23,7 @@ def lose_each_reply(trial: Trial, client: Program) -> None:
             f"number {number} is lost."
         )
         client.tap.trap = Trap("lose reply", _nth_request(number, lambda: True))
-        trial.asks(client, 1)
+        trial.asks(client, 2)  # with two lines, a reply is also lost after part of the job is done
         trial.all_finish()
         if client.tap.trap:
             break
