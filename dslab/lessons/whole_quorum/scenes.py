@@ -537,6 +537,28 @@ def old_answers(d: Director, *, restarts: bool = False) -> None:
     d.wait(d.read(b, two))
 
 
+def old_empty_answers(d: Director) -> None:
+    """Finds an answer of "no value" that counts for a later request, as when it has a message type of its own."""
+    a, b = d.servers[:2]
+    d.tell(f"{a} reads a key that has no value, and then misses a write of that key. Just after it receives a second "
+           "read, late duplicates of the earlier replies arrive.",
+           f"How can {a} tell which request a reply of \"no value\" belongs to?")
+    key, inward = d.key(), d.links(None, [a])
+    d.change(inward, duplicate=1)
+    d.hold(inward, copies=True)
+    d.wait(d.read(a, key))
+    d.sleep(d.pace)
+    copies = d.take_held()
+    d.change(inward, duplicate=0)
+    d.split([a])
+    d.wait(d.write(b, key))
+    d.heal()
+    read = d.read(a, key)
+    d.sleep(LATENCY_MS)                                    # the read has begun, but no new reply can have arrived
+    d.release(copy.number for copy in copies)
+    d.wait(read)
+
+
 def late_round(d: Director) -> None:
     """Finds answers that count for another round."""
     a, late = d.servers[0], d.servers[d.majority:]

@@ -49,7 +49,7 @@ PARTITIONS = Step("Partitions", [
 MESSAGES = Step("Late and repeated messages", [
     Run(5, 7, [scenes.late_write, *scenes.SLOW_READS, scenes.late_round, scenes.old_answers, *scenes.SECOND_READS,
                scenes.doubled_answers, *scenes.DOUBLED_ACKS, scenes.storm, scenes.doubled_empty_answers,
-               scenes.late_write_over_zero])])
+               scenes.late_write_over_zero, scenes.old_empty_answers])])
 CLOCKS = Step("Wrong clocks", [Run(3, 8, [scenes.wrong_clocks])], virtual=True)
 POWER = Step("Power failures", [
     Run(3, 9, [scenes.blackouts, scenes.written_back, scenes.interrupted_writes, scenes.answers_to_an_earlier_life,
