@@ -110,7 +110,6 @@ def test_the_primaries_are_as_the_statement_says():
     lambda gaps: max(gaps[-100:]) + mean(gaps),
     lambda gaps: 1.25 * max(gaps[-20:]) + 50,
     lambda gaps: 1.3 * mean(gaps[-50:]) + 4 * statistics.pstdev(gaps[-50:]),
-    lambda gaps: 2 * sorted(gaps)[int(0.9 * len(gaps))],
     lambda gaps: 2 * max(gap * 0.98**age for age, gap in enumerate(reversed(gaps))),
 ])
 def test_right_answers(answer):
@@ -137,6 +136,7 @@ WRONG = [
     (lambda gaps: mean(gaps) + 4 * statistics.pstdev(gaps), "old gaps"),
     (lambda gaps: max(gaps[-20:]) + 75, "20% longer"),
     (lambda gaps: mean(gaps[-50:]) + 4 * statistics.pstdev(gaps[-50:]), "20% longer"),
+    (lambda gaps: 2 * sorted(gaps)[int(0.9 * len(gaps))], "from a running primary"),
     (lambda gaps: None, "reach a `return`"),
     (lambda gaps: True, "how many milliseconds"),
     (lambda gaps: 2 * gaps, "how many milliseconds"),

@@ -38,7 +38,7 @@ def but(when, then):
     return decide
 
 
-RIGHT = [right, but("waited and seat", "'refuse'"), but("waited and not seat", "set(free(owners))"),
+RIGHT = [right, but("waited and not seat", "set(free(owners))"),
          but("not seat and not free(owners)", "()"), but("waited and not seat", "free(owners)[::-1]")]
 WRONG_ANSWERS = [
     ("True", "'refuse'", "refused without asking"),
@@ -57,6 +57,7 @@ WRONG_ANSWERS = [
     ("action == 'who' and waited", "'nobody'", "other side"),
     ("seat and owners[seat]", "'refuse'", "a seat that is sold"),
     ("seat and owners[seat] == client", "'yours'", "expected results"),
+    ("waited and seat", "'refuse'", "shows a sale"),
     ("not seat", "free(owners)", "tried first"),
     ("not seat and waited", "list(owners)", "does not list"),
     ("not seat and waited", "[]", "does not list"),

@@ -46,7 +46,7 @@ def _harm(queue: list[Entry], heard: dict[str, int], delivered: list[Entry]) -> 
         return "An update is delivered before it is stable. If an earlier one still arrives, the servers disagree."
     if delivered == stable[:len(delivered)]:
         return "A stable update stays in the queue. If no further message arrives, it is never delivered."
-    return "The updates are not delivered in timestamp order, so this server can disagree with the others."
+    return "An update is skipped or delivered out of order, so this server can disagree with the others."
 
 
 SPECIFICATION = Specification(_draw_queue, _stable_updates, draws=150, story=_story, harm=_harm)
