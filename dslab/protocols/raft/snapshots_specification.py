@@ -33,7 +33,7 @@ def _after_snapshot(
     entries = [Entry(term, f"x={index}") for index, term in enumerate(terms, start=1)]
     own = {"index": own_index, "term": terms[own_index - 1] if own_index else 0, "state": _state(own_index)}
     received = {"index": last_index, "term": last_term, "state": _state(last_index)}
-    state = {"term": TERM, "snapshot": dict(own), "log": entries[own_index:], **_state(commit_index)}
+    state = {"term": TERM, "snapshot": dict(own), "log": entries[own_index:], "store": _state(commit_index)["store"]}
     harness = Harness(server, state=state | {"commit_index": commit_index, "last_applied": commit_index})
     harness.deliver("n2", snapshots.InstallSnapshot(TERM, last_index, last_term, _state(last_index)))
     follower = harness.node
