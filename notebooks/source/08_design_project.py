@@ -92,9 +92,9 @@
 # into that gap. In the 500 safety runs, the course therefore watches your servers and aims its faults at such moments.
 # We call this the *search*.
 #
-# The search sees who sends which type of message to whom, in reply to what, and whether a client gets an answer. It
-# knows nothing else about your design. Its faults can begin at 0 ms, overlap, and be of any length, but they end after
-# at most six seconds.
+# The search sees who sends which type of message to whom, in reply to what, whether a client gets an answer, and
+# whether that answer is `False`, 0 or empty. It knows nothing else about your design. Its faults can begin at 0 ms,
+# overlap, and be of any length, but they end after at most six seconds.
 #
 # | fault | what can happen |
 # |---|---|
@@ -112,7 +112,7 @@
 # The search never forces a timer to fire early, and a clock jump does not shift a pending timer. A lease can therefore
 # be safe here, but only if it allows for every row of this table.
 #
-# Clients collide in about one run in five. In those runs, the search sets up *races*, in which the outcome depends on
+# Clients collide in about one run in four. In those runs, the search sets up *races*, in which the outcome depends on
 # the order of a few messages. Check your design against each kind:
 #
 # - A reply arrives after its recipient has begun a new attempt.
@@ -124,6 +124,7 @@
 # - A server misses the first step of another's attempt but receives the second, while its own attempt is still open.
 # - A message arrives twice, or after a newer one.
 # - A client retries a completed request at another server, or its old request arrives after its next one.
+# - A request fails or finds nothing. Its answer is lost, or a duplicate of an earlier request arrives just after it.
 #
 # Your service may stay silent during these faults, and it may recover slowly. The last reads begin 0.8 seconds after
 # the faults. If one of them is stale or goes unanswered, the search repeats the run with the last reads postponed. Data

@@ -14,6 +14,7 @@ from dslab.project.runs import Run, simulated
 from dslab.project.safety import races, saved
 from dslab.project.safety.search import SAFETY_RUNS, FailingRun, draw_run
 from dslab.project.service_file import FromFile
+from tests.project.retry_designs import PLANTED, SERVICES, Deduplicating, planted
 from tests.project.safety_counts import is_caught, race_bugs, replays, search_of, unlike_raft
 from tests.project.teams import WORKED
 
@@ -45,6 +46,20 @@ def test_each_race_catches_a_bug_of_its_kind_and_spares_the_right_design(race, d
     failing = next(run for number in numbers_of(race) for run in search.run("1", number).values())
     assert replays(search, failing)
     assert not search_of(*unlike_raft(design)).run("1", failing.number)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("design", "service"), PLANTED)
+def test_a_mistake_with_failed_or_empty_results_is_caught(design, service):
+    search = search_of(*planted(design, service))
+    assert any(search.run("1", number) for number in numbers_of(races.EmptyResult))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("service", SERVICES)
+def test_failed_and_empty_results_do_no_harm_to_the_right_design(service):
+    search = search_of(*planted(Deduplicating, service))
+    assert not any(search.run("1", number) for number in numbers_of(races.EmptyResult)[:6])
 
 
 @pytest.mark.slow
@@ -93,7 +108,7 @@ def test_the_judge_rejects_a_seat_sold_twice_by_an_acceptor_that_keeps_its_old_p
     assert ("true answers" in broken_in(run, brief)) if bug else broken_in(run, brief) == {}
 
 
-@pytest.mark.parametrize(("number", "race"), list(enumerate([*races.RACES, races.SkippedStep])))
+@pytest.mark.parametrize(("number", "race"), list(enumerate([*races.RACES, races.SkippedStep, races.EmptyResult])))
 def test_a_saved_race_has_the_same_events(number, race, tmp_path):
     server, brief, _ = unlike_raft("quorums")
     run = simulated(server, brief, races.draw_race("1", number, [race]))

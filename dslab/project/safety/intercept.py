@@ -7,7 +7,7 @@ from random import Random
 from typing import Any, NamedTuple
 
 from dslab.project.clients import line_up
-from dslab.project.faults import CUSTOMERS, DISK, LATENCY, SERVERS
+from dslab.project.faults import CLIENTS, CUSTOMERS, DISK, LATENCY, SERVERS
 from dslab.project.safety.attack import MOST_CRASHES
 from dslab.sim import Simulation
 from dslab.sim.case import at
@@ -18,7 +18,10 @@ LENGTH_MS = 5_000  # of the faults
 
 
 class Sent(NamedTuple):
-    """What a race sees of a message. `call` is the message that it replies to, and an answer goes to a customer."""
+    """What a race sees of a message. `call` is the message that it replies to, and an answer goes to a customer.
+
+    `is_empty` marks a result for any client that is False, None, 0, or an empty string or collection.
+    """
 
     number: int
     source: str
@@ -26,6 +29,7 @@ class Sent(NamedTuple):
     kind: type
     call: Sent | None
     is_answer: bool
+    is_empty: bool
 
     @property
     def is_internal(self) -> bool:
@@ -89,8 +93,10 @@ class Interceptor:
             "source", "target", "body", "sent_event", "sent_us", start=len(self._sent)
         )
         for source, target, m, event, sent_us in list(fresh):
-            is_answer = target in CUSTOMERS and bool(getattr(m, "ok", False))
-            sent = Sent(len(self._sent), source, target, type(m), self._call_of(event, target), is_answer)
+            has_result = target in CLIENTS and bool(getattr(m, "ok", False))
+            is_answer = has_result and target in CUSTOMERS
+            is_empty = has_result and not getattr(m, "result", None)
+            sent = Sent(len(self._sent), source, target, type(m), self._call_of(event, target), is_answer, is_empty)
             self._sent.append(sent)
             self._is_held = False
             if source != target and not sim.link(source, target).cut and sent_us == sim.now_us:
@@ -134,6 +140,11 @@ class Interceptor:
         message = LateMessage(self._sim, sent.number, until)
         if cue:
             self._holds.append(_Hold(message, until, cue, lag))
+
+    def lose(self, sent: Sent) -> None:
+        """Loses the message at hand, and whatever else its link carries in the next few ms."""
+        self.do(1, "cut", source=sent.source, target=sent.target)
+        self.do(LATENCY[1] + 1, "mend", source=sent.source, target=sent.target)
 
     def stall(self, ms: int, matches: Cue) -> None:
         """Holds all matching messages for a while, so that repeating one does not help."""

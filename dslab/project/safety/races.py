@@ -130,6 +130,38 @@ class Retry(Interceptor):
             self.hold(sent, self.random.randint(300, 1_200))
 
 
+class EmptyResult(Interceptor):
+    """A request fails or finds nothing. Its answer is lost, or an old request arrives just after that answer.
+
+    A server that takes such a result for "not run yet" ignores the retry, or runs a request for a second time.
+    """
+
+    bridge = 0
+
+    def begin(self) -> None:
+        self.losses: Counter[str] = Counter()
+        self.late = self.random.choice([0.3, 0.5])
+        self.answering: str | None = None  # the server that last answered; another might only redirect a duplicate
+        # A read finds nothing only before the first write, so the viewers get a head start.
+        head_start = self.random.choice([0, 900])
+        self.stall(head_start, lambda later: later.source in CUSTOMERS)
+
+    def see(self, sent: Sent) -> None:
+        if sent.is_answer:
+            self.answering = sent.source
+        if sent.is_empty and self.chance(0.7 / (1 + self.losses[sent.target])):
+            self.losses[sent.target] += 1
+            self.lose(sent)
+        elif sent.is_answer and self.chance(0.1):  # a failure can look like a success, as when a seat has another owner
+            self.lose(sent)
+        elif sent.source in CUSTOMERS and sent.target == self.answering and self.chance(self.late):
+            # The customer retries meanwhile, so this message becomes a duplicate of a completed request.
+            self.hold(sent, 2_500, partial(self._follows_retry, sent.source, self.now))
+
+    def _follows_retry(self, customer: str, asked: int, later: Sent) -> bool:
+        return later.is_empty and later.target == customer and self.now > asked + 2 * BEAT_MS
+
+
 class Duplicates(Interceptor):
     """What one server receives is doubled and reordered, so it may count a reply twice, or take a step back."""
 

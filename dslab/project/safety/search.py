@@ -18,7 +18,7 @@ from dslab.project.guarantees import MAJORITY, Broken, broken_in, lasting_stop, 
 from dslab.project.keyed import UndecidedError
 from dslab.project.runs import Run, Runner
 from dslab.project.safety.attack import draw_scenario, ends_of_faults
-from dslab.project.safety.races import SkippedStep, draw_race
+from dslab.project.safety.races import EmptyResult, SkippedStep, draw_race
 from dslab.sim import Node
 from dslab.sim.case import at
 
@@ -34,6 +34,8 @@ def draw_run(seed: str, number: int) -> Scenario:
         scenario = draw_race(seed, races)
     elif number % 60 == 59:  # in place of a freely drawn attack, because the other races have no runs to spare
         scenario = draw_race(seed, SAFETY_RUNS + number, [SkippedStep])
+    elif number % 30 == 14:  # likewise
+        scenario = draw_race(seed, SAFETY_RUNS + number, [EmptyResult])
     else:
         scenario = draw_scenario(seed, number - races)
     return scenario._replace(name=f"safety {number}")
