@@ -44,9 +44,13 @@ def judged(server, cases):
     return verify("cut", server, practice.installing, like=practice.installed, cases=cases)
 
 
-@pytest.mark.parametrize("server", [OnlyIfMissing, AppliesAgain])
-def test_other_right_followers_pass(server):
-    assert "right" in judged(server, practice_cases.SNAPSHOTS)
+def test_a_follower_may_ignore_a_snapshot_whose_entries_it_has():
+    assert "right" in judged(OnlyIfMissing, practice_cases.SNAPSHOTS)
+
+
+def test_a_late_snapshot_must_not_roll_the_store_back():
+    with pytest.raises(CheckFailed, match="receives a late snapshot"):
+        judged(AppliesAgain, practice_cases.SNAPSHOTS)
 
 
 @pytest.mark.parametrize("seed", [1, 2, 3])

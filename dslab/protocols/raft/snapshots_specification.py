@@ -5,11 +5,13 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
+from dslab.sim.feedback import Condition
 from dslab.sim.harness import Harness
+from dslab.sim.specification import Specification
 
 from . import snapshots
 from .protocol import Entry
-from .steps_specifications import TERM, compared_with
+from .steps_specifications import TERM
 
 
 def _state(index: int) -> dict[str, Any]:
@@ -48,6 +50,20 @@ def _after_snapshot(
     }
 
 
+def _expected(terms: list[int], own_index: int, commit_index: int, last_index: int, last_term: int) -> Any:
+    installed = _after_snapshot(snapshots.Server, terms, own_index, commit_index, last_index, last_term)
+    has_its_entries = last_index <= len(terms) and terms[last_index - 1] == last_term
+    if last_index <= commit_index or not has_its_entries:
+        return installed
+    # The log already holds everything in the snapshot, so the follower may also wait until it can apply that itself.
+    unchanged = installed | {
+        "store": _state(commit_index)["store"],
+        "commit_index": commit_index,
+        "uncommitted entries": [f"x={index}" for index in range(commit_index + 1, len(terms) + 1)],
+    }
+    return Condition(lambda result: result in (installed, unchanged), f"{installed}, or no change at all")
+
+
 def _story(terms: list[int], own_index: int, commit_index: int, last_index: int, last_term: int) -> str:
     return (
         f"A follower has stored entries with the terms {terms}, where entry i writes x=i. It has applied them up to "
@@ -56,4 +72,4 @@ def _story(terms: list[int], own_index: int, commit_index: int, last_index: int,
     )
 
 
-SPECIFICATION = compared_with(snapshots.Server, _draw, _after_snapshot, _story, 80)
+SPECIFICATION = Specification(_draw, _expected, 80, _story, through=_after_snapshot)
