@@ -17,7 +17,7 @@ from dslab.protocols.returned import specified_by
 from dslab.sim import Network, System
 from dslab.sim.assumptions import CRASH_STOP, assumes
 
-from . import abd, generated_reads, write_specification
+from . import abd, write_specification
 from . import protocol as quorum
 from .properties import ALWAYS, ATOMIC, EVENTUALLY, STORED
 
@@ -187,7 +187,6 @@ def writing(server, nodes=3, **options):
     return _cluster("writing", server, nodes, STORED, options)
 
 
-@specified_by(generated_reads.SPECIFICATION)
 def reading(server, nodes=3, **options):
     """Returns a quorum store of `nodes` servers that run your class `server`, and checks that no read is stale.
 
