@@ -307,7 +307,8 @@ class _Round(NamedTuple):
     """n1 hears from its successor, and is then notified by another server."""
 
     ring: tuple[int, ...]
-    predecessor: str | None
+    absent: tuple[str, ...]  # n1's tables do not contain these servers yet
+    predecessor: str
     successors: list[str]
     reply: PredecessorIs
     notifier: str
@@ -317,18 +318,19 @@ def _draw_round(random: Random) -> tuple[_Round]:
     ring = tuple(random.sample(range(2**BITS), 6))
     others = sorted(range(1, 6), key=lambda index: way(ring[0], ring[index], BITS))
     clockwise = [f"n{index + 1}" for index in others]
-    successors = sorted(random.sample(clockwise, random.randint(1, 3)), key=clockwise.index)
+    absent = tuple(random.sample(clockwise, random.randint(1, 4)))
+    known = [name for name in clockwise if name not in absent]
+    successors = known[:3]
     place = clockwise.index(successors[0])
     after_successor = [*clockwise[place + 1:], "n1", *clockwise[:place]]
     their_list = sorted(random.sample(after_successor, random.randint(1, 3)), key=after_successor.index)
     reply = PredecessorIs(random.choice([None, *after_successor]), their_list)
-    return (_Round(ring, random.choice([None, *clockwise]), successors, reply, random.choice(clockwise)),)
+    return (_Round(ring, absent, known[-1], successors, reply, random.choice(clockwise)),)
 
 
 def _after_round(server: type[Skeleton], case: _Round) -> dict[str, Any]:
-    system = stabilizing(server, 6, positions=case.ring, absent=())
-    state = {"member": True, "predecessor": case.predecessor, "successors": list(case.successors)}
-    harness = Harness(system, name="n1", state=state)
+    system = stabilizing(server, 6, positions=case.ring, absent=case.absent)
+    harness = Harness(system, name="n1")
     sent = harness.deliver(case.successors[0], case.reply).sent
     harness.deliver(case.notifier, Notify(False))
     receivers = {kind: sorted({name for name, m in sent if type(m).__name__ == kind})
