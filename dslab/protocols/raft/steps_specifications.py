@@ -179,6 +179,8 @@ def _draw_commitment(random: Random) -> tuple[Any, ...]:
 
 def _draw_replication(random: Random) -> tuple[Any, ...]:
     role, size, log, commit_index, events = _draw_commitment(random)
+    while role == "leader" and len(log) > 3:  # R8 lets a leader split a longer log into several messages
+        role, size, log, commit_index, events = _draw_leader(random)
     if role == "leader" and size <= 3 and random.random() < 0.5:  # more messages would not fit on the card
         events.append(("c2", ClientRequest(7, random.choice(COMMANDS))))
     return role, size, log, commit_index, events
