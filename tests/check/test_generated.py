@@ -80,7 +80,7 @@ def test_a_class_is_told_the_story_in_place_of_a_call():
         story=lambda numbers: f"It sorts {numbers}.", through=lambda sorter, numbers: sorter().sort(numbers)
     )
     failed = failure(Sorter, specification)
-    assert (failed.observed, failed.setting) == ("Your class produces [].", "It sorts [0].")
+    assert (failed.observed, failed.setting) == ("Your code produces [].", "It sorts [0].")
     assert "Sorter(" not in failed.plain_text()
 
 

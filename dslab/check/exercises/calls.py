@@ -337,8 +337,8 @@ def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: An
     is_class = isinstance(getattr(answer, "__wrapped__", None), type)  # nobody calls that, so the story tells the case
     is_short = not is_class and len(call) <= MAX_IN_SENTENCE and "`" not in call
     if is_class:
-        rows = [("Expected", expected), ("Your class", outcome_of(found))]
-        observed = f"Your class {outcome}" if isinstance(found, Raised) else f"Your class produces {outcome_of(found)}"
+        rows = [("Expected", expected), ("Your code", outcome_of(found))]
+        observed = f"Your code {outcome}" if isinstance(found, Raised) else f"Your code produces {outcome_of(found)}"
     else:
         rows = [("The call", call), ("Expected", expected), ("Your function", outcome_of(found))]
         observed = f"`{call}` {outcome}" if is_short else f"Your function {outcome}"

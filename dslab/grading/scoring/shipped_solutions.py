@@ -27,7 +27,7 @@ _CHECKER = _in("dslab.check.consistency.history", "check_history")
 _METHODS, _OWN_RAFT = "dslab.lessons.raft.raft_methods", "dslab.lessons.raft.own_raft"
 _RECIPES, _PUZZLES = "dslab.lessons.zookeeper.recipes", "dslab.lessons.histories.puzzles"
 
-SOLUTIONS: dict[str, tuple[str, ...]] = {
+_IN_PROTOCOLS: dict[str, tuple[str, ...]] = {
     # the sections
     "start-echo": _protocol("echo", "Server.echo"),
     "cut-messages": _in("dslab.lessons.sockets.counter", "split_lines"),
@@ -117,6 +117,28 @@ SOLUTIONS: dict[str, tuple[str, ...]] = {
                         + _protocol("quorum.steps_cases", "OLD_VALUE_AGAIN.schedule")),
     "raft-break-it": _protocol("raft.cases", "OLDER_APPEND.schedule"),
 }
+
+# The specifications of visible checks that compute the right result on their own.
+_IN_CHECKS: dict[str, tuple[str, ...]] = {
+    "hold-back": _protocol("causal_delivery.steps", "_is_ready"),
+    "defer-a-reply": _protocol("mutual_exclusion.steps", "_must_defer"),
+    "stable-updates": _protocol("total_order.steps", "_stable_updates"),
+    "refuse-late-writes": _protocol("leases.steps", "_right_decisions"),
+    "deny-tokens": _in("dslab.lessons.tokens.logout", "_denied_ids"),
+    "fill-the-gap": _protocol("multi_paxos.gaps", "_proposals"),
+    "choose-the-primary": _protocol("primary_backup.steps", "_next_roles"),
+    "follow-the-majority": _protocol("generals.deciding", "_decision"),
+    "nearest-nodes": _protocol("kademlia.asking", "_to_ask"),
+    "share-the-stock": _protocol("crdt.stock_steps", "_share"),
+    "merge-the-text": _protocol("crdt.text_steps", "_text"),
+    "after-the-kill": _in("dslab.lessons.quorums.unanswered", "_readable"),
+    "fair-shares": _protocol("consistent_hashing.shares", "_placed"),
+    "name-the-guarantee": _protocol("local_reads.steps", "_violated"),
+    "merkle-diff": _protocol("anti_entropy.merkle_steps", "_right_steps"),
+}
+
+SOLUTIONS = {exercise: _IN_PROTOCOLS.get(exercise, ()) + _IN_CHECKS.get(exercise, ())
+             for exercise in _IN_PROTOCOLS | _IN_CHECKS}
 
 BUILDS = dict.fromkeys(own_work.BUILDS, own_work.SERVERS)
 
