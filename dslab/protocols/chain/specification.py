@@ -13,6 +13,7 @@ from dslab.sim.specification import Specification
 from . import protocol
 
 SERVERS = ["n1", "n2", "n3", "n4", "n10"]
+HEARTBEATS = 3  # for how long an answer may wait before it repeats a write that could still be on its way
 
 
 def _draw(random: Random) -> tuple[str, list[str], int, int]:
@@ -28,10 +29,13 @@ def _after_change(server: Any, name: str, servers: list[str], writes: int, ackno
     done = {client: [number, str(number % 2)] for client, number, _ in hist}
     state = {"hist": hist, "done": done, "acknowledged": acknowledged}
     harness = Harness(protocol.cluster(10, server=server, clients=5), name=name, state=state)
-    effects = harness.deliver("m", protocol.Configuration(2, [[member, 1] for member in servers]))
+    sent = harness.deliver("m", protocol.Configuration(2, [[member, 1] for member in servers])).sent
+    for _ in range(HEARTBEATS):
+        if not any(isinstance(m, protocol.Update | ClientReply) for _, m in sent):
+            sent = harness.timeout("ping").sent
     return {
-        "passes on": [(receiver, m.place - 1) for receiver, m in effects.sent if isinstance(m, protocol.Update)],
-        "confirms": [m.number - 1 for _, m in effects.sent if isinstance(m, ClientReply)],
+        "passes on": [(receiver, m.place - 1) for receiver, m in sent if isinstance(m, protocol.Update)],
+        "confirms": [m.number - 1 for _, m in sent if isinstance(m, ClientReply)],
     }
 
 

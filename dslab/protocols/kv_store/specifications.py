@@ -9,7 +9,15 @@ from typing import Any
 from dslab.sim.harness import Harness
 
 from ..raft.protocol import Appended
-from ..raft.steps_specifications import TERM, Request, commit_requests, compared_with, draw_requests, requests_story
+from ..raft.steps_specifications import (
+    TERM,
+    Request,
+    commit_requests,
+    compared_with,
+    draw_requests,
+    requests_story,
+    win_election,
+)
 from .protocol import Server
 from .shards import AT_FIRST, Parcel, ShardServer, two_groups
 
@@ -22,7 +30,8 @@ ENDINGS = ("", "", "=", "=a", "+=a", "+=0", ":>a", ":a>b")  # of a command, afte
 
 def _after_requests(server: type, requests: list[Request]) -> dict[str, Any]:
     harness, results = commit_requests(server, requests)
-    client, number, command = max(requests, key=lambda request: (request[0] == requests[-1][0], request[1]))
+    client = requests[-1][0]
+    number, command = max((number, command) for sender, number, command in requests if sender == client)
     retry = harness.request(command, client=client, number=number)
     return {"results": results, "store": harness.node.store, "immediate replies": retry.replies}
 
@@ -72,13 +81,8 @@ def _other(group: str) -> str:
 
 
 def _leader(server: Any, group: str) -> Harness:
-    name, followers = f"{group}1", [f"{group}2", f"{group}3"]
-    state = {"role": "leader", "term": TERM, "leader": name, "voted_for": name}
-    progress = {"next_index": dict.fromkeys(followers, 1), "match_index": dict.fromkeys(followers, 0)}
-    harness = Harness(two_groups(server=server), name=name)
-    # In the grader, `state=` accepts only the attributes that a class shows, and this class shows few.
-    for attribute, value in (state | progress).items():
-        setattr(harness.node, attribute, value)
+    harness = Harness(two_groups(server=server), name=f"{group}1")
+    win_election(harness)
     return harness
 
 

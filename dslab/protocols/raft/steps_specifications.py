@@ -103,7 +103,10 @@ def _draw_election(random: Random) -> tuple[int, int, list[int], list[Event]]:
 
 def _after_election(server: type, size: int, term: int, log: list[int], events: list[Event]) -> dict[str, Any]:
     harness = Harness(server, size, state={"term": term, "log": _entries(log)})
-    effects = _play(harness, events)
+    for event in events:
+        effects = _play(harness, [event])
+        if len(harness.node.log) > len(log):  # a new leader may append an empty entry (section 8)
+            harness.node.log = _entries(log)
     result = {name: getattr(harness.node, name) for name in ("role", "term", "voted_for", "leader")}
     result["restarts timer"] = "election" in effects.timers
     sent = [m for _, m in effects.sent if isinstance(m, RequestVote | Vote)]
@@ -130,18 +133,17 @@ def _entries(terms: Sequence[int]) -> list[Entry]:
     return [Entry(term, COMMANDS[index % 3], "c1", index) for index, term in enumerate(terms, start=1)]
 
 
-def leader_state(size: int, log: list[Entry], term: int = TERM) -> dict[str, Any]:
-    """Return the attributes of n1 as a leader that has not had a reply from any follower yet."""
-    inherited = sum(entry.term < term for entry in log)
-    return {
-        "role": "leader",
-        "term": term,
-        "leader": "n1",
-        "voted_for": "n1",
-        "log": log,
-        "next_index": dict.fromkeys(_peers(size), inherited + 1),
-        "match_index": dict.fromkeys(_peers(size), 0),
-    }
+def win_election(harness: Harness) -> None:
+    """Make the server the leader of `TERM`, with no reply from any follower yet.
+
+    It goes through a real election, because a right class may set up attributes of its own when it becomes the leader.
+    """
+    harness.node.term = TERM - 1
+    harness.timeout("election")
+    peers = harness.node.peers
+    votes_needed = (len(peers) + 1) // 2
+    for peer in peers[:votes_needed]:
+        harness.deliver(peer, Vote(TERM, True))
 
 
 def _draw_follower(random: Random) -> tuple[Any, ...]:
@@ -188,8 +190,17 @@ def _draw_replication(random: Random) -> tuple[Any, ...]:
 
 def _started(server: type, role: str, size: int, log: list[int], commit_index: int) -> Harness:
     entries = _entries(log)
-    state = leader_state(size, entries) if role == "leader" else {"term": TERM, "log": entries}
-    return Harness(server, size, state=state | {"commit_index": commit_index, "last_applied": commit_index})
+    applied = {"commit_index": commit_index, "last_applied": commit_index}
+    if role == "follower":
+        return Harness(server, size, state={"term": TERM, "log": entries} | applied)
+    inherited = [entry for entry in entries if entry.term < TERM]
+    harness = Harness(server, size, state={"log": list(inherited)} | applied)
+    win_election(harness)
+    harness.node.log = list(inherited)  # without the empty entry that a new leader may append (section 8)
+    harness.node.next_index = dict.fromkeys(_peers(size), len(inherited) + 1)
+    for entry in entries[len(inherited) :]:
+        harness.request(entry.command, client="c1", number=entry.number)
+    return harness
 
 
 def _may_send_more(events: list[Event]) -> bool:
@@ -207,9 +218,21 @@ def _after_replication(
     result: dict[str, Any] = {"log": _terms(harness.node.log)}
     if role == "leader":
         result |= {name: getattr(harness.node, name) for name in ("role", "commit_index", "match_index")}
-    if not _may_send_more(events):
-        result["sends"] = sorted((receiver, _describe(m)) for receiver, m in effects.sent)
+    if _may_send_more(events):
+        return result
+    # After a refusal, a leader may go back by one entry, as in Figure 2, or as far as the follower suggests.
+    refusers = {sender for sender, m in events if _is_refusal(m)}
+    result["sends"] = sorted((receiver, _describe(m)) for receiver, m in effects.sent if receiver not in refusers)
+    sender, last_message = events[-1]
+    if _is_refusal(last_message):
+        inherited = sum(term < TERM for term in log)
+        retries = [m for receiver, m in effects.sent if receiver == sender]
+        result["retries from an earlier entry"] = any(m.prev_index < inherited for m in retries)
     return result
+
+
+def _is_refusal(m: Any) -> bool:
+    return isinstance(m, Appended) and m.term == TERM and not m.success
 
 
 def _after_commitment(
@@ -259,30 +282,42 @@ def draw_requests(random: Random, commands: Sequence[str]) -> tuple[list[Request
 
 def commit_requests(server: type, requests: list[Request]) -> tuple[Harness, list[Any]]:
     """Let a leader commit these requests, and return it with the results that its clients would accept."""
-    log = [Entry(TERM, command, client, number) for client, number, command in requests]
-    harness = Harness(server, 3, state=leader_state(3, log))
+    # The leader inherits the entries, because a right class may refuse to append a duplicate itself.
+    log = [Entry(TERM - 1, command, client, number) for client, number, command in _earlier_reads(requests) + requests]
+    harness = Harness(server, 3, state={"log": log})
+    win_election(harness)
+    harness.request("y", client="c3")  # older entries are committed only together with one from the current term
+    effects = harness.deliver("n2", Appended(TERM, True, len(harness.node.log)))
+    drawn = {(client, number) for client, number, _ in requests}
     newest: dict[str, int] = {}
     results = []
-    for index, (client, number, _) in enumerate(requests, start=1):
-        effects = harness.deliver("n2", Appended(TERM, True, index))
-        newest[client] = max(number, newest.get(client, 0))
-        if number == newest[client]:
-            results += [m.result for receiver, m in effects.sent if receiver == client]
+    for client, m in effects.sent:
+        if isinstance(m, ClientReply) and (client, m.number) in drawn and m.number >= newest.get(client, 0):
+            newest[client] = m.number
+            results.append(m.result)
     return harness, results
+
+
+def _earlier_reads(requests: list[Request]) -> list[Request]:
+    """Return the requests that c1 has made before these, since a client counts from 1 without gaps."""
+    first = min((number for client, number, _ in requests if client == "c1"), default=1)
+    return [("c1", number, "y") for number in range(1, first)]
 
 
 def requests_story(requests: list[Request]) -> str:
     """Describe what `commit_requests` does."""
     entries = listed([f"{client}'s request {number} (`{command}`)" for client, number, command in requests])
-    return (
-        f"A leader with an empty store commits {entries}, in this order. The results are listed in the same order, "
-        "except for late copies of a client's earlier requests."
-    )
+    story = f"A leader with an empty store commits {entries}, in this order. "
+    if _earlier_reads(requests):
+        story += "Before that, c1 has only read. "
+    return story + "The results are listed in the same order, except for late copies of a client's earlier requests."
 
 
 def _after_duplicates(server: type, requests: list[Request]) -> dict[str, Any]:
     harness, results = commit_requests(server, requests)
-    return {"results": results, "executed": [tuple(request) for request in harness.node.ran]}
+    drawn = {(client, number) for client, number, _ in requests}
+    executed = [(client, number) for client, number in harness.node.ran if (client, number) in drawn]
+    return {"results": results, "executed": executed}
 
 
 def restart(ready: type) -> Specification:
