@@ -18,19 +18,20 @@ IN_SECTIONS = {
     "raft-vote": "raft: on_request_vote on_request_pre_vote grants up_to_date",
     "raft-commit": "raft: committable",
     "byzantine-quorum": "pbft: byzantine_quorum quorum",
-    "stable-updates": "total_order: stable",
-    "defer-a-reply": "mutual_exclusion: should_defer",
+    "stable-updates": "total_order: stable _stable_updates",
+    "defer-a-reply": "mutual_exclusion: should_defer _must_defer",
     "quorum-read": "quorum: newest",
     "siblings": "dynamo: merged newer descends",
     "ring-owner": "consistent_hashing: owner first_at after unwrapped clockwise",
     "commit-or-abort": "transfer: Patient.* inquire on_prepare ForgetsItsVote.* _Expected.*",
     "commit-wait": "spanner: choose_timestamp on_decided on_wait_timeout",
+    "notice-a-crash": "failover.steps: _longest_next",
     "refuse-late-writes": "leases.theory: accepts ChecksThenWrites.*; bully.epochs: Store.on_register Store.on_write "
-                          "valid",
+                          "valid; leases.steps: _right_decisions",
     "sell-or-refuse": "shop: result_of",
     "finish-the-job": "mapreduce: Scheduler.* can_begin is_finished",
     "vector-clock": "vector_clocks: ticked earlier",
-    "hold-back": "causal_delivery: ready",
+    "hold-back": "causal_delivery: ready _is_ready",
     "take-a-snapshot": "chandy_lamport: on_marker Server.on_transfer records_link _Books.*",
 }
 
@@ -52,30 +53,31 @@ IN_WORKSHOPS = {
     },
     "chain": {
         "repair-the-chain": "chain.protocol: again; primary_backup.variants: again",
-        "choose-the-primary": "primary_backup: next_view",
+        "choose-the-primary": "primary_backup: next_view _next_roles",
     },
     "chord-and-kademlia": {
         "chord-closest": "chord: closest_preceding_node precedes",
         "chord-stabilize": "chord: reconcile notify",
         "find-the-missing-check": "chord.failures: on_check_predecessor_timeout on_pong",
-        "nearest-nodes": "kademlia: go_on closest",
+        "nearest-nodes": "kademlia: go_on closest _to_ask",
     },
     "clocks": {},  # its exercises are those of parts 1.8 and 4.7
     "crdts": {
         "crdt-counter": "crdt.counters: GCounter.inc value merge largest; crdt.variants: inc merge; "
-                        "crdt.registers: MVRegister.write",
+                        "crdt.registers: MVRegister.write; crdt.stock_steps: _draw_totals",
         "or-set": "crdt: *ORSet.* OpSet.* NoTombstones.* RemovedOnce.* ByPlace.*",
-        "share-the-stock": "crdt: left",
-        "merge-the-text": "crdt: shown",
+        "share-the-stock": "crdt: left _share",
+        "merge-the-text": "crdt: shown _text",
     },
     "detectors": {
         "phi-timeout": "phi_accrual: timeout crossing",
         "ask-helpers": "swim: Server.*",
     },
-    "generals": {"follow-the-majority": "generals: majority"},
+    "generals": {"follow-the-majority": "generals: majority _decision"},
+    "write-a-checker": {"name-the-guarantee": "local_reads.steps: _violated"},
     "paxos-in-depth": {
         "paxos-acceptor": "paxos: on_prepare on_accept; multi_paxos: on_prepare on_accept",
-        "fill-the-gap": "multi_paxos: lead begun",
+        "fill-the-gap": "multi_paxos: lead begun _proposals",
     },
     "quorum-store": {
         "quorum-write": "quorum: new_version keep is_stored",
@@ -88,13 +90,13 @@ IN_WORKSHOPS = {
         "cut-the-log": "raft: on_install_snapshot",
     },
     "repair": {
-        "merkle-diff": "anti_entropy: descend differing",
-        "remember-deletes": "anti_entropy: Site.run Site.change Site.take is_news newer",
+        "merkle-diff": "anti_entropy: descend differing _right_steps",
+        "remember-deletes": "anti_entropy: Site.run Site.change Site.take is_news newer _reads",
         "tell-others": "anti_entropy.rumours: contact tell on_rumour on_knew loses_interest",
     },
     "rings": {
-        "ring-copies": "consistent_hashing: keepers Spread*.place",
-        "fair-shares": "consistent_hashing: bounded",
+        "ring-copies": "consistent_hashing: keepers Spread*.place _allowed_copies",
+        "fair-shares": "consistent_hashing: bounded _placed",
     },
     "your-store": {
         "key-value": "kv_store: ReadyService.*; raft: Restarted.run Server.apply",
