@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { test } from "node:test";
 import { JSDOM } from "jsdom";
 import { render } from "../../dslab/widgets/static/lab.js";
+import { asSentence } from "../../dslab/widgets/static/panels/chips.js";
 import { wholeGroups } from "../../dslab/widgets/static/shared/trace.js";
 import "../../dslab/widgets/static/views/log.js";
 import { FakeModel, electionRun, modelState, partitionRun } from "./fixture.js";
@@ -628,6 +629,24 @@ test("in a calm lab, a chosen failure does not hide a later one", () => {
   it.find(".ds-banner").click();
   it.control("end").click();
   assert.match(it.find(".ds-failure").textContent, /n3 leads too/);
+});
+
+test("a lab that opens at a check's failure replays the way there, and stops again", () => {
+  const run = electionRun();
+  const probe = lab({}, run);
+  probe.control("step").click();
+  const event = probe.event();
+  const failure = { actions: probe.model.get("branches")[0].actions, text: "n1 is wrong", event, last_event: event };
+  const it = lab({ spec: { details: false, failure, start_us: probe.us() } }, run);
+  it.control("play").click();
+  assert.ok(it.us() < probe.us());
+  it.play(60_000);
+  assert.deepEqual([it.root.dataset.playing, it.event()], ["false", event]);
+});
+
+test("a sentence capitalises an article, but not a value", () => {
+  assert.equal(asSentence("a read is stale"), "A read is stale.");
+  assert.equal(asSentence("a was chosen"), "a was chosen.");
 });
 
 test("a failure is one sentence, and only a failed check shows its tools and its excuse", () => {

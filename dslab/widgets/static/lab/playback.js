@@ -1,7 +1,7 @@
 // Everything that moves the cursor: play, pause, seek, "run until", and Python.
 
 import { decisiveUs } from "../shared/asking.js";
-import { isCheckedRun } from "../shared/checked.js";
+import { isCheckedRun, lastCheckedEvent } from "../shared/checked.js";
 import { findUntil, notFoundText, readCondition } from "../shared/conditions.js";
 import { onePlays, watchVisible } from "../shared/host.js";
 import { cursorMoment } from "../shared/marked.js";
@@ -17,6 +17,7 @@ import { createConsequence } from "./consequence.js";
 
 const LONGEST_WAY_MS = 5000;     // from one main moment to the next
 const CATCH_UP_US = 300_000;     // how far a lab that follows the present stays behind it
+const REPLAYED_US = 300_000;     // how much of the way to a check's failure is replayed
 const GUIDED_HASTE = 0.5;        // a beginner also has a sentence to read
 
 /** @typedef {Readonly<ReturnType<typeof createPlayback>>} Playback */
@@ -75,6 +76,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     if (why) return say(`Play unavailable: ${why}.`);
     closePopover();
     notice("");
+    if (way > 0 && isAtEndOfFailure(store, spec)) seek({ us: replayStartUs(store, spec) });
     if (way > 0 && isRunOver(session) && isCheckedRun(store, spec)) seek({ us: 0 });
     if (way > 0 && isRunOver(session)) return notice("Nothing more happens in this run.");
     if (way > 0 && isAtLastEvent(session)) session.extend();
@@ -263,12 +265,28 @@ function stopSince(from, store, spec, progress) {
   if (spec.live?.steered) return null;
   const reveal = spec.predict && decisiveUs(spec, feedback);
   if (from.time_us < reveal) return progress?.stop() ?? (cursor.time_us >= reveal && { us: reveal });
-  const stops = [...failureStops(from, store, progress), progress?.stop()].filter(Boolean);
+  const stops = [...failureStops(from, store, progress), checkedStop(from, store, spec), progress?.stop()].filter(Boolean);
   if (stops.length) return stops.sort((a, b) => a.us - b.us)[0];
   if (!auto || cursor.event < trace.n - 1 || spec.live?.growing) return null;
   const { flying, nodes } = trace.frameAt(cursor.event);
   const due = flying.some((k) => trace.messages.dueUs(k) > cursor.time_us) || [...nodes.values()].some(({ timers }) => Object.keys(timers).length);
   return !due && { us: Math.max(from.time_us, trace.endUs) };
+}
+
+/** Whether a failed check has been shown in full. What comes later may look like a recovery, so Play goes back. */
+function isAtEndOfFailure(store, spec) {
+  const event = lastCheckedEvent(store, spec);
+  return event !== null && store.cursor.event >= event && store.cursor.time_us === store.trace.time(event);
+}
+
+/** Where the replay of a failure begins, which is before the wrong decision. */
+const replayStartUs = (store, spec) => Math.max(0, store.trace.time(spec.failure.event) - REPLAYED_US);
+
+/** The stop at the end of a check's failure, if that lies between `from` and the cursor. */
+function checkedStop(from, store, spec) {
+  const event = lastCheckedEvent(store, spec);
+  const isPassed = event !== null && from.event < event && event <= store.cursor.event;
+  return isPassed && { event, us: store.trace.time(event) };
 }
 
 /** The stops for broken properties between `from` and the cursor. Each waits for a step that needs only more time. */

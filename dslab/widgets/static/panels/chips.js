@@ -6,8 +6,11 @@ import { chipFace, chipIcon } from "./chipface.js";
 import { createMinimiser } from "./minimise.js";
 /** @import { Context } from "../shared/context.js" */
 
-/** A violation's text is written to follow a colon. Its first word may be a name, such as n1, which keeps its case. */
-export const asSentence = (text) => text.replace(/^(?:the|an?|no|one|two|both|page|delivery|your|line) /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[.!?]?$/, ".");
+/** Before a verb, a word such as "a" is a value and not an article. */
+const ORDINARY_FIRST_WORD = /^(?:the|an?|no|one|two|both|page|delivery|your|line) (?!(?:is|was|has|and) )/;
+
+/** A violation's text is written to follow a colon. Its first word may be a name or a value, which keeps its case. */
+export const asSentence = (text) => text.replace(ORDINARY_FIRST_WORD, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[.!?]?$/, ".");
 
 const CHIP_SENTENCES = {
   held: "This holds so far", unknown: "This cannot be judged", waiting: "This has not happened yet",

@@ -17,3 +17,11 @@ export const isCheckedRun = ({ branch }, { failure }) =>
  */
 export const isAtCheckedFailure = (store, spec) =>
   isCheckedRun(store, spec) && !store.playing && store.cursor.time_us === spec.start_us;
+
+/**
+ * The event that completes the failure, at which a calm lab stops playing. A stall has none, and gives null.
+ * @param {Store} store
+ * @param {Record<string, any>} spec
+ * @returns {number | null}
+ */
+export const lastCheckedEvent = (store, spec) => (store.calm && isCheckedRun(store, spec) ? spec.failure.last_event ?? null : null);
