@@ -295,3 +295,19 @@ def test_a_real_server_opens_with_the_line_that_raised(run_cell):
         judge_server("votes", run_cell(HEADING + "def serve(listener):\n    listener.accept()[2]")["serve"], "lines")
     assert caught.value.observed == "Your code raises IndexError: tuple index out of range."
     assert quoted(caught.value) == [("", 3, "listener.accept()[2]")]
+
+
+@pytest.mark.parametrize(("term", "expected"), [
+    (1, "It sets `voted_for` to 'n2'."), (0, "It leaves `voted_for` at None."),
+])
+def test_an_expected_value_is_set_if_it_must_change_and_left_otherwise(term, expected):
+    decision = raft.variants.voting.decision
+    server = Harness(raft.Server, 3, state={"term": 1}).node
+    call = decision.noted(server, "n2", raft.RequestVote(term, 0, 0))
+
+    def vote(server, candidate, request):
+        server.voted_for = "n3"
+        return request.term == server.term
+
+    found = decision.outcome(vote, *call)
+    assert decision.tell("n1", found, *call).expected == expected

@@ -263,13 +263,16 @@ def _measure(name: str, answer: Any, target: Target, printed: Printed, step: str
         story = "your timers are slower than the task allows." if target in TIMERS else "your Raft misses a target."
         found = f"{round(value, 1):g}" if isfinite(value) else f"we gave up waiting at {case.until:,} ms"
         allowed = f"at most {target.most} {target.what}"
-        failed = wrong_answer(name, disturbance or story, ("Allowed", allowed), ("Your Raft", found),
+        measurement = f"{found} ms" if isfinite(value) and target.what.startswith("ms ") else found
+        failed = wrong_answer(name, disturbance or story, ("Allowed", allowed), ("Your Raft", measurement),
                               *[("Most sent", details)] * bool(details),
                               question=target.question, system=cluster(answer, 5), case=case,
                               start=case.schedule[:2][-1]["at"] if case.schedule else 0)
         failed.expected = "A leader stays in office if nothing fails." if disturbance and target in TIMERS else allowed
         failed.setting = target.story
         failed.details = [("Most sent", details)] if details else []
+        if disturbance and target in TIMERS:  # neither the first sentence nor the expectation has the numbers
+            failed.details += [("Allowed", allowed), ("Measured", measurement)]
         failed.observed = disturbance or (f"your Raft needs {found} {target.what}." if isfinite(value) else f"{found}.")
         from .monitors import FOR_TARGETS
 

@@ -51,7 +51,8 @@ def _heartbeat_ms(run: Run) -> float:
     term = run[leader].term
     run.wait(400)
     if any(run[server].term > term for server in run.servers):
-        run.disturbance = f"a new election interrupts {leader}'s term as leader, although nothing has failed."
+        # Earlier leaders may have been interrupted too, and the card may quote any of them, so this names none.
+        run.disturbance = "a new election interrupts the leader's term, although nothing has failed."
     fresh = list(run.recorder.select_messages("source", "target", "sent_us", start=first))
     sent = {follower: [sent_us / 1000 for source, target, sent_us in fresh if (source, target) == (leader, follower)]
             for follower in run.others(leader)}
