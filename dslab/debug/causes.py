@@ -7,8 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .recording import Recording, Step
+from .recording import Path, Recording, Step
 from .statements import statements
+from .watchpoints import overlap
 
 
 def causes_of(recording: Recording, effects: Sequence[Step]) -> list[Step]:
@@ -31,6 +32,18 @@ def causes_of(recording: Recording, effects: Sequence[Step]) -> list[Step]:
     direct = [step for step in found if step.caller in on_the_way]
     in_helpers = [step for step in found if step.caller not in on_the_way]
     return direct + in_helpers
+
+
+def earlier_write(recording: Recording, step: Step, path: Path) -> Step | None:
+    """Returns the statement that last wrote a place that a step reads, if it ran in an earlier event."""
+    writers = [source for source in step.data if any(overlap(path, write.path) for write in source.writes)]
+    last = max(writers, key=lambda writer: (writer.event, writer.index), default=None)
+    if last is None or last.event == step.event or last.folded:
+        return None
+    # A start sets initial values, and a restart may have replaced what was written.
+    since = recording.trace.events[last.event : step.event + 1]
+    has_started = any(event.node == step.node and event.kind in ("start", "restart") for event in since)
+    return None if has_started else last
 
 
 def _is_same_call(first: Step, second: Step) -> bool:

@@ -10,12 +10,13 @@ from dslab.check.exercises.divergence import occasion
 from dslab.check.exercises.pointer import Pointer, Quotation, place_of
 from dslab.sim.frames import DOTTED_NAME, is_cell
 
-from .causes import causes_of
+from .causes import causes_of, earlier_write
 from .recording import Path, Recording, Step
 from .symptoms import Symptom, steps_in
 from .watchpoints import name_of, overlap
 
 MOST_LINES, MOST_FACTS, VALUE_WIDTH = 6, 4, 90
+MOST_ORIGINS = 2
 
 
 def places_of(recording: Recording, files: Collection[str], exercise: str) -> dict[str, str | None]:
@@ -66,7 +67,30 @@ def point_at(
     sentences = [*(observations or ()), f"{'This line' if len(shown) == 1 else which} ran {when}."]
     if observations == []:
         sentences += _omissions(steps_in(recording, quoted))
+    sentences += _origins(recording, runs[:MOST_LINES], own)[:MOST_ORIGINS]
     return Pointer(tuple(quotations), " ".join(sentences), event=quoted)
+
+
+def _origins(recording: Recording, quoted: Sequence[Step], own: Sequence[Step]) -> list[str]:
+    """Says where and when the same cell wrote the values that the quoted lines read, nearest causes first."""
+    own_steps = set(own)
+    told_lines: set[tuple[str, int]] = set()
+    sentences: list[str] = []
+    for step in quoted:
+        for path in _certain_reads(recording, step):
+            writer = earlier_write(recording, step, path)
+            if writer is None or writer not in own_steps or writer.file != step.file:
+                continue
+            if writer.line == step.line or (writer.file, writer.line) in told_lines:
+                continue
+            told_lines.add((writer.file, writer.line))
+            ms = recording.trace.events[writer.event].time_us // 1000
+            code = writer.source.partition(" # ")[0].strip()
+            is_short = len(code) <= VALUE_WIDTH and "\n" not in code
+            quotation = f": `{code}`" if is_short else ""
+            sentences.append(f"Line {step.line} read `{_as_written(path, step)}`, which line {writer.line} last wrote "
+                             f"at {ms} ms{quotation}.")
+    return sentences
 
 
 def _one_run_per_line(recording: Recording, steps: Sequence[Step], harmful: Sequence[Step]) -> list[Step]:
