@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from dslab import CheckFailed
+from dslab import CheckFailed, failed_lab
 from dslab.lessons.whole_raft import targets
 from dslab.sim.frames import is_cell
 from dslab.widgets.checks import hints
@@ -147,3 +147,29 @@ def test_a_request_that_runs_twice_is_named_with_the_condition_that_let_it(fail)
     failed, _ = fail(("whole-raft", "if number > self.sessions", "if number >= self.sessions"))
     card = card_of(failed)
     assert "if number >= self.sessions" in card and "twice instead of once" in card
+
+
+def test_a_value_from_an_earlier_event_is_traced_to_the_line_that_wrote_it(fail):
+    failed, _ = fail(("steps-restart", "= (entry.number, result)", "= (number, result)"))
+    origin = r"read `self.sessions`, which line \d+ last wrote at \d+ ms: `.* = \(number, result\)`"
+    assert re.search(origin, failed.pointer.reason) and not failed.pointer.is_finding
+
+
+def test_a_slow_heartbeat_is_told_with_its_measurement(fail):
+    failed, _ = fail(("whole-raft", '"beat", after=60)', '"beat", after=600)'))
+    assert not re.search(r"n\d", failed.observed)
+    assert ("Measured", "400 ms") in failed.facts() and "at most 150 ms" in dict(failed.facts())["Allowed"]
+
+
+@pytest.mark.parametrize(("mistake", "harm", "is_later"), [
+    (("write-a-stub", " and m.number == self.calls", ""), 'receives the result of its earlier call "print A"', False),
+    (("commit-or-abort", "            self.ask()", '            self.state = "aborted"'), "n3 has aborted it", False),
+    (("take-a-snapshot", " and sender in self.waiting", ""), "At 300 ms, the snapshot shows 310 instead of 300", True),
+])
+def test_a_judged_run_tells_its_harm_and_its_lab_stops_there(fail, mistake, harm, is_later):
+    failed, _ = fail(mistake)
+    assert harm in dict(failed.facts())["What follows"] and failed.verdict is None
+    assert not failed.expected.startswith("keeps")
+    shown = failed_lab().spec["failure"]
+    assert (shown["last_event"] > shown["event"]) == is_later
+    assert (harm in shown["text"]) != is_later

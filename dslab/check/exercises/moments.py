@@ -11,11 +11,13 @@ from dslab.check.exercises.calls import MAX_IN_SENTENCE, Raised, call_again, cal
 from dslab.check.exercises.divergence import Divergence, occasion
 from dslab.check.exercises.feedback import CheckFailed, Moment
 from dslab.check.exercises.printed import captured
+from dslab.check.invariants import first_violation
 from dslab.sim import Node, Trace
 from dslab.sim.feedback import Fact, Verbatim
 
 Function = Callable[..., Any]
 Decision = Any  # that of `protocols/returned.py`, which this layer may not import
+FOLLOWS = "What follows"  # the label of the row that tells the harm
 _MOST_CALLS = 400  # different ones that are judged
 
 
@@ -63,6 +65,27 @@ def open_at_wrong_call(
     _open(failed, trace, Moment(event.id, link, decision.tab), happened, expected, rows)
     failed.call = partial(call_again, repeat, wrong.arguments, found)
     return [wrong.arguments, *(call.arguments for call in calls if call is not wrong)]
+
+
+def add_harm(failed: CheckFailed, trace: Trace, wrong_event: int) -> None:
+    """Add to the finding of an exercise's own judge the property that the run violates in that step or later."""
+    verdict = first_violation(trace, trace.always)
+    if verdict is None or verdict.violation is None or verdict.event is None or verdict.event < wrong_event:
+        return
+    event = trace.events[wrong_event]
+    link = f"This follows the step that the check reports, at {event.time_us // 1000} ms on {event.node}."
+    failed.moment = Moment(event.id, link)
+    failed.harm = verdict
+    harm_us = verdict.time_us or trace.events[verdict.event].time_us
+    is_same_step = (verdict.event, harm_us) == (event.id, event.time_us)
+    when = "In the same step" if is_same_step else f"At {harm_us // 1000} ms"
+    other_facts = [fact for fact in failed.details if fact[0:1] != (FOLLOWS,)]
+    failed.details = [(FOLLOWS, f"{when}, {verdict.violation.text}."), *other_facts]
+
+
+def harm_text(failed: CheckFailed) -> str:
+    """Return what the card says about the harm, or "" if it has no such row."""
+    return next((fact[1] for fact in failed.details if fact[0:1] == (FOLLOWS,)), "")
 
 
 def accepts(decision: Decision, function: Function, arguments: tuple[Any, ...]) -> bool:
@@ -129,4 +152,4 @@ def _open(failed: CheckFailed, trace: Trace, moment: Moment, happened: str, expe
     failed.observed = f"At {trace.events[moment.event].time_us // 1000} ms, {happened}"
     failed.expected = expected
     failed.setting = ""  # the full report has the story
-    failed.details = [*rows, ("What follows", f"{when}, {failed.verdict.violation.text}.")]
+    failed.details = [*rows, (FOLLOWS, f"{when}, {failed.verdict.violation.text}.")]

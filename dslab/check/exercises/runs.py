@@ -14,7 +14,7 @@ from dslab.sim.errors import BudgetError, DeterminismError
 
 from ..emptiness import note_case, note_empty
 from .answers import not_answered, stub_used
-from .feedback import CheckFailed, folded, without_place, wrong_answer
+from .feedback import CheckFailed, folded, sentence, without_place, wrong_answer
 from .generated import try_generated
 from .printed import captured, held_back
 from .retry import Attempt, Retry, can_be_shown
@@ -22,6 +22,8 @@ from .retry import Attempt, Retry, can_be_shown
 MOST_EVENTS = 3_000  # of one run
 STORM_CUTS = (MOST_EVENTS // 16, MOST_EVENTS // 4)  # numbers of events
 SENDING = "Which message does the receiver expect?"
+# The verbs with which judges begin an expectation that has the answer as its subject.
+_PREDICATE = re.compile(r"(accepts|calls|does|ends|gives|keeps|leaves|rejects|replies|sends|waits) ")
 
 
 class Exercise(Protocol):
@@ -55,7 +57,8 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
         exercise: a module or object that defines five names. `CASES` lists the prepared runs, and `RIGHT` is the
             sentence shown for a correct answer. `system(server, case)` builds the system around the student's class,
             and `random_case(seed)` returns a random `Case`. `judge(case, trace)` returns lines that explain what went
-            wrong, or an empty list if nothing did; `dslab.sim.feedback.feedback_lines` can format them.
+            wrong, or an empty list if nothing did; `dslab.sim.feedback.feedback_lines` can format them. A row "What
+            follows" tells the harm. If the run then violates a property, the card tells that violation instead.
         seeds: the seeds of further, random runs.
         minutes: how many minutes the exercise is expected to take.
 
@@ -137,6 +140,8 @@ def _attempt(name: str, answer: Any, exercise: Exercise, case: Case) -> Attempt:
         failed.clues = {"is_wrong_by": partial(_is_wrong_by, exercise, system, shown, wrong), "said": " ".join(wrong)}
     attempt = Attempt(system, shown, failed, recorded=trace)
     if failed:
+        if _PREDICATE.match(failed.expected):  # on the card, no row with that subject stands beside it
+            failed.expected = sentence(f"It {failed.expected}")
         failed.retry = Retry(attempt, lambda edited, *_: _attempt(name, edited, exercise, case), "timed")
     return attempt
 

@@ -96,11 +96,13 @@ def judge(case: Case, trace: Trace) -> list[str]:
         if now is None and before in trace.servers and crashes.get(before, ms + 1) > ms:
             return _lines(f"{server.id} keeps its predecessor {before}, which is running.",
                           f"{server.id} forgets {before} at {ms:,} ms.",
-                          _why_forgotten(case, trace, server.id, before, world.time_us))
+                          _why_forgotten(case, trace, server.id, before, world.time_us),
+                          f"Without a predecessor, {server.id} no longer knows where its range of keys begins.")
     for name, kept in known.items():
         if name not in crashes and kept in trace.servers and crashes.get(kept, case.until) + IN_TIME < case.until:
             return _lines(f"{name} forgets {kept}, so that a running server can take its place.",
-                          f"Three seconds after the crash, {kept} is still {name}'s predecessor.", case.question)
+                          f"Three seconds after the crash, {kept} is still {name}'s predecessor.", case.question,
+                          f"{name} still leaves {kept}'s keys to a server that has crashed.")
     return []
 
 
@@ -115,5 +117,6 @@ def _why_forgotten(case: Case, trace: Trace, name: str, forgotten: str, time_us:
     return f"No `Pong` from {forgotten} has arrived yet. Has {forgotten} been pinged, and has it had time to reply?"
 
 
-def _lines(expected: str, found: str, question: str) -> list[str]:
-    return feedback_lines(("Expected", expected), ("Your server", found), question=question)
+def _lines(expected: str, found: str, question: str, harm: str = "") -> list[str]:
+    follows = [("What follows", harm)] if harm else []
+    return feedback_lines(("Expected", expected), ("Your server", found), *follows, question=question)

@@ -110,7 +110,7 @@ class _Open:
 
 
 class _Wrong(Exception):
-    """The first thing that the stub does wrong: what was expected, what it did, and a question."""
+    """The first thing that the stub does wrong: what was expected, what it did, a question, and any harm."""
 
 
 class _Watcher:
@@ -119,6 +119,7 @@ class _Watcher:
     def __init__(self) -> None:
         self.open: _Open | None = None
         self.used: list[Any] = []           # the ids of the calls that have ended
+        self.commands: list[str] = []       # the command that was sent with each of those ids
         self.restarted = False
 
     def wait_until(self, now: float) -> None:
@@ -129,14 +130,15 @@ class _Watcher:
             status = one.reply.fields["status"]
             raise _Wrong(f"ends the call with {status} at {_ms(arrived)}, when that reply arrives", "keeps waiting",
                          "Which line calls `self.finish` for a reply with the id of the open call?" if status == OK else
-                         "Which status code is the only one after which the stub keeps trying?")
+                         "Which status code is the only one after which the stub keeps trying?",
+                         "The caller is left waiting, although the server has answered.")
         if one.reply is None and one.next_copy + SLACK < min(now, one.deadline):
             raise _Wrong(f"sends {'a retry' if one.copies else 'the request'} at {_ms(one.next_copy)}",
                          "does not send anything at that time", self.why_send(one))
         if one.deadline + SLACK < now:
             raise _Wrong(f"ends the call with {DEADLINE_EXCEEDED} at {_ms(one.deadline)}", "keeps waiting",
                          "The deadline is `m.timeout` ms after the call began, whatever happens in between. "
-                         "When does your stub notice it?")
+                         "When does your stub notice it?", "The caller waits longer than its timeout allows.")
 
     def receive(self, m: MessageRecord, now: float) -> None:
         if m.type == "Call":
@@ -171,11 +173,13 @@ class _Watcher:
                          "pass?")
         if one.copies and number != (first := one.copies[0].fields["number"]):
             raise _Wrong(f"sends the retry with the id {first!r:.30}", f"sends it with the id {number!r:.30}",
-                         "How can the server recognise this request as a retry?")
+                         "How can the server recognise this request as a retry?",
+                         "The server cannot tell this retry from a new call, so the command can run twice.")
         if number in self.used:
             raise _Wrong("gives the new call a new id", f"reuses the id {number!r:.30}",
                          "The server still has this id. What does your stub remember after a restart?" if self.restarted
-                         else "How can the server tell this call from a retry of the earlier one?")
+                         else "How can the server tell this call from a retry of the earlier one?",
+                         "The server can mistake this call for a retry, and send an old result without running it.")
         if now < one.next_copy - SLACK:
             raise _Wrong(f"does not retry before {_ms(one.next_copy)}", f"retries at {_ms(now)}",
                          "Should a reply ever make your stub send a request?" if heard else
@@ -188,17 +192,29 @@ class _Watcher:
         if not (one := self.open):
             raise _Wrong("ends each call only once", f"{did}, when no call is open",
                          "How does your stub know that it no longer waits for this reply?" if heard else
-                         "Which timer is still running when a call has ended?")
+                         "Which timer is still running when a call has ended?",
+                         "The caller receives a result that it is not waiting for.")
         timed_out = status == DEADLINE_EXCEEDED and now >= one.deadline - 1
         if one.reply and not timed_out:
             want = one.reply.fields
             if status != want["status"] or (status == OK and result != want["result"]):
                 raise _Wrong(f"calls finish({want['status']!r}, {want['result']!r})", did,
-                             "Which two fields of the reply does the caller need?")
+                             "Which two fields of the reply does the caller need?",
+                             "The caller does not learn what the server answered.")
         elif not timed_out:
-            raise _Wrong("keeps waiting", did, self.why_wait(one, heard))
+            harm = self.harm_of_ending(one, status, result, heard)
+            raise _Wrong("keeps waiting", did, self.why_wait(one, heard), harm)
         self.used += [m.fields["number"] for m in one.copies[:1]]
+        self.commands += [m.fields["command"] for m in one.copies[:1]]
         self.open = None
+
+    def harm_of_ending(self, one: _Open, status: Any, result: Any, heard: MessageRecord | None) -> str:
+        """What it means for the caller that its call ends too early."""
+        is_passed_on = heard is not None and (status, result) == (heard.fields["status"], heard.fields["result"])
+        if heard and is_passed_on and heard.fields["number"] in self.used:
+            earlier = self.commands[self.used.index(heard.fields["number"])]
+            return f'{CALLER} called "{one.command}", but receives the result of its earlier call "{earlier}".'
+        return f'The call "{one.command}" ends before its deadline, although the server could still have answered it.'
 
     def why_send(self, one: _Open) -> str:
         if not one.copies:
@@ -273,8 +289,9 @@ class Check:
                     watcher.send(m, now, heard if heard and heard.type == "Reply" else None)
             watcher.wait_until(until)
         except _Wrong as wrong:
-            expected, did, question = wrong.args
-            return feedback_lines(("Expected", expected), ("Your stub", did), question=question)
+            expected, did, question, *harms = wrong.args
+            follows = [("What follows", harm) for harm in harms]
+            return feedback_lines(("Expected", expected), ("Your stub", did), *follows, question=question)
         return []
 
     def judge_exception(self, trace: Trace, told: str) -> list[str]:

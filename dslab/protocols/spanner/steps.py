@@ -85,7 +85,8 @@ class _Watch:
                 return _lines(f"it finishes when `earliest` is above the timestamp {timestamp:g}",
                               f"it finishes when `earliest` is {earliest:g}",
                               f"The true time may still be {earliest:g}. Is the next transaction sure to get a higher "
-                              "timestamp?")
+                              "timestamp?",
+                              "A transaction that starts after this one has finished can get a lower timestamp.")
         return []
 
     def overdue(self, now: float) -> list[str]:
@@ -116,7 +117,7 @@ def _wrong_timestamp(chosen: float, latest: float, highest: float, vote: float |
     if chosen < latest - 1e-6:
         return _lines(f"a timestamp of at least {latest:g}", found,
                       f"The true time may already be {latest:g}. Is your timestamp above that of every write that has "
-                      "completed?")
+                      "completed?", "This write can be ordered before one that had completed before it began.")
     if bounds and chosen <= highest:
         return _lines(f"a timestamp above {highest:g}", found,
                       f"This group has already used {highest:g}. What if it has answered a read at that timestamp?")
@@ -205,8 +206,9 @@ def _unanswered(case: Case, trace: Trace) -> list[str]:
                   "Does your class override a method or an attribute of `Shard` that the task does not mention?")
 
 
-def _lines(expected: str, found: str, question: str) -> list[str]:
-    return feedback_lines(("Expected", expected), ("Your server", found), question=question)
+def _lines(expected: str, found: str, question: str, harm: str = "") -> list[str]:
+    follows = [("What follows", harm)] if harm else []
+    return feedback_lines(("Expected", expected), ("Your server", found), *follows, question=question)
 
 
 _WRITES = (

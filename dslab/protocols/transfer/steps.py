@@ -126,7 +126,8 @@ def judge(case: Case, trace: Trace) -> list[str]:
             restarted = any(event.kind == "restart" and event.node == name for event in trace.events)
             return _lines(f"{name} eventually learns the decision", f"{name} is still prepared",
                           "A crash stops all timers. How does your account learn the decision after a restart?"
-                          if restarted else "n1 announces its decision only once. How can your account still learn it?")
+                          if restarted else "n1 announces its decision only once. How can your account still learn it?",
+                          f"{name} can neither commit nor abort, so the transfer stays unfinished.")
     return []
 
 
@@ -168,21 +169,34 @@ def _first_wrong_step(trace: Trace, events: int, expected: dict[str, _Expected])
             forgot = name in restarted and step == "Decision" and state == right.state
             return _lines(f"{name} has state {right.state!r} and balance {right.balance}",
                           f"{name} has state {state!r:.30} and balance {balance!r:.30}",
-                          _question(step, before, right, forgot))
+                          _question(step, before, right, forgot), _harm_of_balance(name, balance, right))
     return []
+
+
+def _harm_of_balance(name: str, balance: object, right: _Expected) -> str:
+    if not isinstance(balance, int) or balance == right.balance:
+        return ""
+    if right.state == "prepared":
+        return f"{name}'s balance has changed for a transfer that it may still have to abort."
+    difference = balance - right.balance
+    return f"{name} holds {abs(difference)} euros too {'many' if difference > 0 else 'few'}."
 
 
 def _wrong_vote(name: str, step: str, before: str, right: _Expected, votes: list[bool]) -> list[str]:
     yes = right.state == "prepared"
     if step == "Prepare" and before == "new" and set(votes) != {yes}:
+        harm = "The transfer cannot commit, although the balance allows it." if yes and True not in votes else ""
+        if not yes and votes:
+            harm = f"n1 may now commit a transfer that overdraws {name}."
         return _lines(f"{name} votes {'yes' if yes else 'no'}",
                       f"{name} votes {'no' if yes else 'yes'}" if votes else f"{name} does not vote",
                       f"The balance would be {right.balance + right.change} after the change. Is that allowed?"
-                      if votes else "n1 waits for a vote from each account. Where do you call `self.vote`?")
+                      if votes else "n1 waits for a vote from each account. Where do you call `self.vote`?", harm)
     if before == "prepared" and yes and False in votes:
         return _lines(f"{name} stands by its yes vote", f"{name} now votes no", "May an account take back its vote?")
     if before == "aborted" and True in votes:
-        return _lines(f"{name} does not vote yes after it has aborted", f"{name} votes yes", FINAL)
+        return _lines(f"{name} does not vote yes after it has aborted", f"{name} votes yes", FINAL,
+                      f"{name} promises to commit a transfer that it has already aborted.")
     return []
 
 
@@ -203,5 +217,6 @@ def _question(step: str, before: str, right: _Expected, forgot: bool) -> str:
             "vote?")
 
 
-def _lines(expected: str, found: str, question: str) -> list[str]:
-    return feedback_lines(("Expected", expected), ("Your account", found), question=question)
+def _lines(expected: str, found: str, question: str, harm: str = "") -> list[str]:
+    follows = [("What follows", harm)] if harm else []
+    return feedback_lines(("Expected", expected), ("Your account", found), *follows, question=question)
