@@ -8,7 +8,10 @@ from typing import Any
 
 from dslab.check.emptiness import note_empty
 from dslab.check.exercises.calls import Condition, Situation, called_through, judge_calls, try_calls
+from dslab.check.grading_mode import is_hidden_check
 from dslab.sim.specification import Specification
+
+_MOST_HIDDEN_DRAWS = 30
 
 
 def judge_generated(
@@ -59,6 +62,9 @@ def try_generated(name: str, answer: Callable[..., Any], specification: Specific
         CheckFailed: a result is wrong.
         NotImplementedError: the answer is still a stub.
     """
+    if is_hidden_check():
+        # The visible check has tried the full number, and each input for a class costs several calls into the sandbox.
+        specification = specification._replace(draws=min(specification.draws, _MOST_HIDDEN_DRAWS))
     try_calls(name, answer, _situations(name, specification, seed, ()), specification.through)
 
 
