@@ -36,6 +36,7 @@ class Exercise(Protocol):
     def is_wait(self, value: Any) -> bool: ...
     def drawn(self, function: Callable[[int], Any], clients: int = ...) -> tuple[Any, ...]: ...
     def judge(self, waits: tuple[Any, ...], seed: int | None) -> list[str]: ...
+    def cost_in_words(self, waits: tuple[Any, ...]) -> str: ...
 
 
 def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> str:
@@ -87,7 +88,8 @@ def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable
     for seed in [None, *seeds]:
         if wrong := exercise.judge(waits, seed):
             raise wrong_answer(name, *wrong, call=lambda: drawn(1))
-    return with_advice(folded(f"{name}: right. {exercise.RIGHT}"), lambda: _expect_growth(name, waits))
+    verdict = folded(f"{name}: right. {exercise.RIGHT} {exercise.cost_in_words(waits)}")
+    return with_advice(verdict, lambda: _expect_growth(name, waits))
 
 
 @contextmanager

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left
+from statistics import fmean
 from typing import NamedTuple
 
 from dslab.protocols.retries.record import Run, User
@@ -13,7 +14,7 @@ from .protocol import CAPACITY, ROOM, Waits, service
 from .runs import run
 from .waits import EXPECTED, FOR_EVER, drawn, is_wait
 
-__all__ = ["EXPECTED", "RIGHT", "drawn", "is_wait", "judge"]
+__all__ = ["EXPECTED", "RIGHT", "cost_in_words", "drawn", "is_wait", "judge"]
 
 USERS = 15          # a second
 IN_TIME = 20_000    # ms from a user's first try to the reply
@@ -21,6 +22,7 @@ MINUTE = 60_000
 LIKE_SECONDS = 40   # waits up to this were probably not meant as ms
 RIGHT = ("Your clients got their replies after a restart and during a burst of requests. They let a slow server "
          "recover, and they gave up when the server did not come back.")
+RESTART, CROWD = "down for 3 seconds", "200 users at once"
 
 
 class Trial(NamedTuple):
@@ -31,6 +33,13 @@ class Trial(NamedTuple):
     slow: int = 12_000
     crowd: int = 200
     percent: int = 95       # of the users whom a short fault hits must get a reply in time
+
+
+class Cost(NamedTuple):
+    """The mean number of retries of the users whom a fault hits, and their mean time until a reply or an error."""
+
+    retries: float
+    seconds: float
 
 
 def judge(waits: tuple[Waits, ...], seed: int | None = None) -> list[str]:
@@ -46,9 +55,34 @@ def judge(waits: tuple[Waits, ...], seed: int | None = None) -> list[str]:
     return wrong
 
 
-def _restart(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
+def costs(waits: tuple[Waits, ...]) -> dict[str, Cost]:
+    """Returns what these waits cost in the run with a restart and in the run with a crowd."""
+    return {RESTART: _cost(_hit_by_restart(waits, Trial())), CROWD: _cost(_run_crowd(waits, Trial()).users)}
+
+
+def cost_in_words(waits: tuple[Waits, ...]) -> str:
+    """Returns a sentence for the check's verdict, by which two right answers can be told apart."""
+    cost = costs(waits)[RESTART]
+    return f"On average, the restart cost a user {cost.retries:.2f} retries and {cost.seconds:.2f} seconds."
+
+
+def _cost(users: list[User]) -> Cost:
+    retries = fmean(len(user.tries) - 1 for user in users)
+    waited = fmean(min(user.waited, IN_TIME) for user in users)  # a few may still be waiting when the run ends
+    return Cost(retries, waited / 1_000)
+
+
+def _hit_by_restart(waits: tuple[Waits, ...], trial: Trial) -> list[User]:
     ran = run(service(users=USERS, waits=waits), seed=trial.seed, until=trial.restart + IN_TIME, down=trial.restart)
-    hit = [user for user in ran.users if user.tries[0].sent < trial.restart]
+    return [user for user in ran.users if user.tries[0].sent < trial.restart]
+
+
+def _run_crowd(waits: tuple[Waits, ...], trial: Trial) -> Run:
+    return run(service(users=0, crowd=trial.crowd, waits=waits, shedding=True), seed=trial.seed, until=IN_TIME)
+
+
+def _restart(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
+    hit = _hit_by_restart(waits, trial)
     facts, user = _unserved(hit, trial, waits)
     if user is None:
         return []
@@ -86,7 +120,7 @@ def _gone(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
 
 
 def _crowd(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
-    ran = run(service(users=0, crowd=trial.crowd, waits=waits, shedding=True), seed=trial.seed, until=IN_TIME)
+    ran = _run_crowd(waits, trial)
     facts, user = _unserved(ran.users, trial, waits)
     if user is None:
         return []

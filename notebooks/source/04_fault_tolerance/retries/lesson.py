@@ -11,6 +11,7 @@
 # %% name="storm-setup"
 from dslab import Prediction, show_layers, show_storm, show_without
 from dslab.lessons.retries import theory
+from dslab.lessons.retries.comparison import show_costs
 from dslab.protocols import retries
 
 # %% [markdown] name="storm-predict-task" tags=["predict"]
@@ -168,6 +169,19 @@ import dslab
 
 dslab.judge_retries("retry-with-care", wait_before_retry, dslab.retries.steps, seeds=[4501, 4502])
 
+# %% [markdown] name="storm-costs-task" tags=["experiment"]
+# ### What your policy costs
+#
+# Very different policies pass the check. Short waits cost the server more retries, whereas long waits cost the users
+# time. The next cell measures both costs in two of the check's runs, for the users whom the fault affects. A user's
+# waiting time lasts from the first try until the reply or the error.
+#
+# Can one function meet all four targets? This challenge is optional and earns no points. If you change your answer,
+# check it again.
+
+# %% name="storm-costs" tags=["experiment"]
+show_costs(wait_before_retry)
+
 # %% [markdown] name="storm-own-task" tags=["play"]
 # ### Your clients on a busy day
 #
@@ -175,18 +189,22 @@ dslab.judge_retries("retry-with-care", wait_before_retry, dslab.retries.steps, s
 #
 # ![](jitter.svg)
 #
-# We now return to 60 users per second, and their clients use your function. Move *Slow disk* to make the fault longer.
-# Does the service always recover? Then try each *Protection*.
+# We now repeat the first run, in which 60 users arrive per second and two slow seconds kept the service down. This
+# time, the clients use your function. Does the service recover? Move *Slow disk* to make the fault longer, and then try
+# each *Protection*.
 
 # %% name="storm-own" tags=["play"] fold="Chart: Your clients"
-show_storm(retries.cases.slow_disk_with(wait_before_retry), fault=1500)
+show_storm(retries.cases.slow_disk_with(wait_before_retry), fault=2000)
 
 # %% [markdown] name="storm-own-answer" tags=["play"]
 # <details><summary>What happened?</summary>
 #
-# Long waits give the queue time to shrink, so the service may recover from a slightly longer fault. But backoff only
-# postpones retries, and new users keep arriving. As long as all requests fail, even three tries per user add up to 180
-# requests per second. A busy service therefore also needs protection, such as a retry budget or load shedding.
+# If your waits are long enough, the queue has time to shrink, and the service now recovers from the two-second fault.
+# With shorter waits, such as those that meet the four targets, it may recover only with a protection.
+#
+# Backoff only postpones retries, and new users keep arriving. As long as all requests fail, even three tries per user
+# add up to 180 requests per second. A busy service therefore also needs protection, such as a retry budget or load
+# shedding.
 #
 # </details>
 
