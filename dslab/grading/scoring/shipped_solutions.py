@@ -59,7 +59,7 @@ _IN_PROTOCOLS: dict[str, tuple[str, ...]] = {
     "check-token": _in("dslab.services.tokens.checks", "verify"),
     "token-for-code": _in("dslab.services.oauth.client", "login_address get_tokens", "Server"),
     "protect-the-code": _in("dslab.services.oauth.logins", "login callback logout", "Logins"),
-    "zk-lock": _in(_RECIPES, "simple_lock library_lock") + _KAZOO,
+    "zk-lock": _in(_RECIPES, "simple_lock polling_lock library_lock") + _KAZOO,
     "zk-queue": _in(_RECIPES, "wait_for_turn library_lock") + _KAZOO,
     # the workshops
     "pick-a-server": _protocol("balancing.policies", "better_of_two"),

@@ -32,7 +32,7 @@ def show_detector(heartbeats: Recording | Sequence[Recording], rule: Rule | Call
     Raises:
         DslabError: an argument is invalid.
     """
-    recordings, checked = _by_name(heartbeats), _checked(rule)
+    recordings, checked = _by_name(heartbeats), checked_rule(rule)
     first = next(iter(recordings))
 
     @cache
@@ -73,7 +73,7 @@ def _by_name(heartbeats: Any) -> dict[str, Recording]:
     return {one.name: one for one in given}
 
 
-def _checked(rule: Any) -> Rule:
+def checked_rule(rule: Any) -> Rule:
     """The rule, stopped if it never returns or gives something that is no time."""
     if rule is FIXED:
         return FIXED

@@ -75,7 +75,8 @@ class ZooKeeperLab(ClusterLab[Stage]):
             raise LabError(f"{server} cannot open a session while it is stopped or cut off; connect before the fault")
         return self.stage.connect(name, session, server)
 
-    def start(self, name: str, function: Callable[..., Any], *, lines: int = 3, session: float = 3) -> None:
+    def start(self, name: str, function: Callable[..., Any], *, lines: int = 3, session: float = 3,
+              lose_reply: bool = False) -> None:
         """Starts a client called `name`, which runs `function(zk, job)` in a new process.
 
         The call returns once the client is ready to write its first line, or is waiting for its turn.
@@ -85,6 +86,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
             function: your function, which takes a connected kazoo client and a job.
             lines: the number of lines that the job writes to the shared file.
             session: the client's session timeout in seconds.
+            lose_reply: whether the reply to the client's first `create` is lost.
         """
         self._check_new(name, session)
         if lines not in range(1, MOST_LINES + 1):
@@ -96,6 +98,8 @@ class ZooKeeperLab(ClusterLab[Stage]):
             one = self.stage.launch(name, function, session)
         except LaunchError as error:
             raise _StoppedError(str(error).replace("server", "function")) from None
+        if lose_reply:
+            self.lose_reply(name)
         one.give_job(lines)
         self._wait_for(lambda: one.tap.replies or one.ready or one.ended, [one], FIRST_PATIENCE)
         self._wait_for(lambda: one.ready or one.ended or one.tap.watches, [one], MOMENT)

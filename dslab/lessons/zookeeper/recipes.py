@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+import time
 from contextlib import suppress
 
 from kazoo.client import KazooClient
@@ -21,6 +22,14 @@ def simple_lock(zk: KazooClient, job: Job) -> None:
     job.run()
     if zk.retry(zk.exists, "/lock") == own:  # else its session has ended, and the node is gone or another client's
         zk.delete("/lock")
+
+
+def polling_lock(zk: KazooClient, job: Job) -> None:
+    """Asks for /lock ten times a second. It does not survive a failed job or a lost reply."""
+    while not _created(zk, "/lock"):
+        time.sleep(0.1)
+    job.run()
+    zk.delete("/lock")
 
 
 def library_lock(zk: KazooClient, job: Job) -> None:

@@ -9,6 +9,7 @@
 
 # %% name="dead-setup"
 from dslab import Lab, Prediction, show_detector, show_without
+from dslab.lessons.detectors.comparison import compare_timeouts
 from dslab.protocols import failover
 
 # %% [markdown] name="dead-pseudocode-task" tags=["explain"]
@@ -177,6 +178,27 @@ dslab.judge_timeouts("notice-a-crash", choose_timeout, dslab.failover.steps, see
 
 # %% name="dead-own-chart" tags=["play"] fold="Chart: Your timeouts"
 show_detector(failover.steps.primaries(), choose_timeout)
+
+# %% [markdown] name="dead-compare-task" tags=["experiment"]
+# ### Count the false alarms again
+#
+# In the first chart, a timeout of 250 ms caused 48 false alarms. The next cell replays those heartbeats with your
+# function, and then compares the two timeouts on the four primaries. Which primaries does the fixed timeout suspect,
+# as happened at GitHub?
+
+# %% name="dead-compare" tags=["experiment"]
+compare_timeouts(choose_timeout)
+
+# %% [markdown] name="dead-compare-answer" tags=["experiment"]
+# <details><summary>Answer</summary>
+#
+# It suspects the slow, the busy and the recovered primary. A function that passes the check suspects none of the four,
+# yet it detects the fast primary's crash sooner.
+#
+# In the first chart, however, a gap can be far longer than all recent ones, so your function may still raise false
+# alarms. A larger margin prevents more of them, but it also delays detection.
+#
+# </details>
 
 # %% [markdown] name="dead-own-task" tags=["play"]
 # ### Test your backup

@@ -266,17 +266,22 @@ dslab.judge_client("check-the-server", send_order, seed=5183)
 # %% [markdown] name="tls-own-task" tags=["play"]
 # ### Your client meets the impostors
 #
-# This chart runs your function and draws its messages, but not its checks. Choose each server in the *Other end* menu.
-# Which line of your code rejects the expired certificate?
+# This chart runs your function and draws its messages, but not its checks. It begins with a forged certificate, which
+# fooled the first client. Does the attacker get the card number this time?
+#
+# Then choose each server in the *Other end* menu. Which line of your code rejects the expired certificate?
 
 # %% name="tls-own" tags=["play"] fold="Chart: Your client"
-show_client(send_order)
+show_client(send_order, server="forged certificate")
 
 # %% [markdown] name="tls-own-answer" tags=["play"]
 # <details><summary>Answer</summary>
 #
-# The call to `wrap_socket`, which checks the dates during the handshake. Your client would therefore reject even the
-# real shop if its certificate had expired. Firefox rejected its add-ons for the same reason.
+# No, because your client rejects the forged certificate before it sends the order.
+#
+# The expired certificate is rejected by the call to `wrap_socket`, which checks the dates during the handshake. Your
+# client would therefore reject even the real shop if its certificate had expired. Firefox rejected its add-ons for the
+# same reason.
 #
 # </details>
 #

@@ -299,6 +299,22 @@ dslab.judge_lock("zk-lock", with_lock, "exception")
 import dslab
 dslab.judge_lock("zk-lock", with_lock, "crash", clients=4)
 
+# %% [markdown] name="frees-own-task" tags=["play"]
+# ### Your lock frees itself
+#
+# The next cell repeats the first lab's crash with your lock. c1 writes one of its two lines and then crashes while it
+# holds the lock, so it never deletes `/lock`. Once c1's session has expired, c2 acquires the lock and writes both of
+# its lines.
+
+# %% name="frees-own" tags=["play"]
+with ZooKeeperLab() as lab:
+    lab.start("c1", with_lock, lines=2, session=4)
+    lab.write("c1")
+    lab.start("c2", with_lock, lines=2, session=20)
+    lab.crash("c1")
+    lab.finish()
+    lab.print_file()
+
 # %% [markdown] name="frees-summary" tags=["reflect"]
 # ### In short
 #

@@ -407,6 +407,24 @@ dslab.judge_lock_service("zk-lock-service", lock_service, "both")
 import dslab
 dslab.judge_lock_service("zk-lock-service", lock_service, "pause", clients=4)
 
+# %% [markdown] name="ensemble-again-task" tags=["play"]
+# ### Lose the reply again
+#
+# Earlier, a lost reply left c1 with two nodes, one of which blocked the line. The next cell loses the same reply while
+# c1 runs your function. This time c1 has only one node when it starts writing, and c2 gets its turn afterwards.
+
+# %% name="ensemble-again" tags=["play"]
+with ZooKeeperLab(chart=False) as lab:
+    observer = lab.connect("c3")
+    observer.create("/line")
+    lab.start("c1", lock_service, lines=2, session=20, lose_reply=True)
+    lab.write("c1")
+    observer.sync("/line")
+    print("The line is", observer.get_children("/line"))
+    lab.start("c2", lock_service, lines=2, session=20)
+    lab.finish()
+    lab.print_file()
+
 # %% [markdown] name="ensemble-own-task" tags=["play"]
 # ### Your lock service at work
 #

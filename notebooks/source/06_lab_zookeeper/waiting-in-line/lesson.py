@@ -19,7 +19,7 @@ from dslab.protocols.zookeeper import scenes
 from kazoo.exceptions import BadVersionError
 
 from dslab import ZooKeeperLab
-from dslab.lessons.zookeeper import herd
+from dslab.lessons.zookeeper import herd, polling
 
 # %% [markdown] name="line-predict-task" tags=["predict"]
 # ### A lock with a watch
@@ -273,6 +273,18 @@ dslab.judge_queue("zk-queue", in_line, "missed")
 # %% name="zk-queue-hidden" tags=["hidden"] points=1 title="Several waiting clients crash"
 import dslab
 dslab.judge_queue("zk-queue", in_line, "crash", clients=5)
+
+# %% [markdown] name="line-own-task" tags=["play"]
+# ### Count the requests
+#
+# Does your lock put an end to the loops that troubled Chubby? Below, c1 holds the lock while three clients wait for two
+# seconds, first with a lock like that of part 6.1 and then with yours.
+#
+# Three clients that retry ten times a second send up to about 60 requests. Clients that sleep until their watch fires
+# send none, apart from their pings, which the table does not count.
+
+# %% name="line-own" tags=["play"]
+polling.count_requests(in_line)
 
 # %% [markdown] name="line-by-hand-task" tags=["explain"]
 # ### A barrier and a queue

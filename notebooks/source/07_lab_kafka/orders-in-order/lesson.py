@@ -239,7 +239,11 @@ dslab.judge_key("choose-a-key", key_of, seed=7)
 # %% [markdown] name="order-own-task" tags=["play"]
 # ### Your keys at work
 #
-# Run the next cell, which sends the events of six orders with your keys. Which events share a partition?
+# Run the next cell, which sends the events of six orders with your keys. The first order is the one that Ann places and
+# then cancels. Which events share a partition?
+#
+# The table below the chart compares your keys with a careless choice, the event's step. With that key, the warehouse
+# reads "cancelled" first and ships Ann's tea. With keys that pass the checks, it reads every order in sequence.
 #
 # To save a `KafkaLab` run, call `lab.save("run.json")` after its `with` block. To play it again, import `dslab` and
 # call `dslab.show_recording("run.json")`.

@@ -18,6 +18,7 @@ try:
     from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
     from dslab import KafkaLab
+    from dslab.lessons.kafka.crashes import show_crashes
     from dslab.lessons.kafka.experiment import show_on_brokers
     from dslab.lessons.kafka.lessons import send, ship_all
 except ImportError as missing:
@@ -368,6 +369,18 @@ dslab.judge_count("count-once", count_orders, "twice")
 import dslab
 dslab.judge_count("count-once", count_orders, "again", seed=11, then=[
     ([(0, "ida", "oil"), (0, "ida", "oil"), (1, "ida", "oil"), (1, "tom", "fig"), (0, "tom", "tea")], [4, 1])])
+
+# %% [markdown] name="twice-own-task" tags=["play"]
+# ### Neither twice nor never
+#
+# In "Break it", a crash between the work and the commit meant that an order was shipped twice or never. The next cell
+# crashes your function just before it stores a count, and later just after it stores one. Each time, three orders
+# arrive, and a function that passes the checks counts exactly three.
+#
+# In the chart, a1 runs your function. Press *Play* and watch what it does after each restart.
+
+# %% name="twice-own" tags=["play"]
+show_crashes(count_orders)
 
 # %% [markdown] name="twice-summary" tags=["reflect"]
 # ### In short
