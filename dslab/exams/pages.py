@@ -84,6 +84,17 @@ def mistakes(question: Data, place: int) -> dict[str, list[str]]:
     return found
 
 
+def explanations(reasons: Sequence[str]) -> list[tuple[str, str]]:
+    """Return the reasons for a part's options, each with its letters. One that adds nothing to another joins it."""
+    sentences = [set(re.split(r"(?<=[.?]) (?=\S)", reason)) for reason in reasons]
+    longest_first = sorted(range(len(reasons)), key=lambda index: -len(sentences[index]))
+    letters: dict[str, list[str]] = {}
+    for letter, own in zip(ascii_uppercase, sentences):
+        fullest = next(index for index in longest_first if own <= sentences[index])
+        letters.setdefault(reasons[fullest], []).append(letter)
+    return [(", ".join(its_letters), reason) for reason, its_letters in letters.items()]
+
+
 @cache
 def environment() -> Environment:
     """The templates in static/."""
@@ -91,7 +102,7 @@ def environment() -> Environment:
     environment.globals |= {"how": notebook.how, "rules": notebook.rules, "LETTERS": ascii_uppercase, "POINTS": POINTS,
                             "label": notebook.label, "mistakes": mistakes, "problems_of": notebook.problems_of,
                             "MARK_HERE": MARK_HERE, "REMARK_HERE": REMARK_HERE, "LONGEST_TEXT": LONGEST_PAGE,
-                            "cover": cover, "listed_files": notebook.listed_files}
+                            "cover": cover, "explanations": explanations, "listed_files": notebook.listed_files}
     return environment
 
 
