@@ -7,6 +7,7 @@ from dslab.marks import report_pages
 from dslab.publishing.front import pages as front
 from dslab.publishing.notes import pages as notes
 from dslab.publishing.slides import decks
+from dslab.review import Review
 from dslab.widgets import bundle, export
 
 EXPORTED = {"chartwidget": "renderChart", "historywidget": "renderHistory", "streamwidget": "renderStream"}
@@ -27,6 +28,7 @@ def joined_scripts() -> dict[str, str]:
         "sitting": exams._program(is_sat=True),
         "quiz": exams._program(is_sat=True) + exams.quiz_script() + "attachListings(document.body);\n",
         "practice": exams.practice_script(),
+        "review": str(Review._esm),
         "slides": decks._script(),
         "notes": notes._script(),
         "cluster": front._script("cluster", {}),

@@ -14,15 +14,20 @@ from dslab.authoring.lint.stale import stale_in
 from dslab.authoring.originals import originals_of
 from dslab.authoring.outline import course_data_of, notes_of, outline_of
 from dslab.authoring.questions import problems_of
+from dslab.authoring.review import review_data_of, review_notebook_of
+from dslab.authoring.revision import REVISION, revision_of
 from dslab.authoring.source import read_source
 from dslab.authoring.tables import teaching_page_of
-from dslab.common.contents import CELLS, COURSE_DATA, NOTES, OUTLINE, PROBLEMS
+from dslab.common.contents import CELLS, COURSE_DATA, NOTES, OUTLINE, PROBLEMS, REVIEW
+from dslab.common.review_notebook import REVIEW_NOTEBOOK
 
 # In this order: the course's data vouch for the outline, and the page reads both.
 FILES: dict[Path, Callable[[Path], str | None]] = {
     OUTLINE: outline_of, GLOSSARY: glossary_of, COURSE_DATA: course_data_of, Path("README.md"): teaching_page_of,
-    CELLS: originals_of, NOTES: notes_of, PROBLEMS: problems_of}
+    CELLS: originals_of, NOTES: notes_of, PROBLEMS: problems_of, REVISION: revision_of, REVIEW: review_data_of,
+    REVIEW_NOTEBOOK: review_notebook_of}
 _MADE_FROM = {GLOSSARY: "the definition in its part's lesson.py",
+              REVISION: "the summary in its part's lesson.py",
               Path("README.md"): "course.toml or a part.toml (which define the tables)"}
 _SHOWS_CONTENTS = re.compile(r"\bprogress\(\)|\bdslab\.exams\b|\bpractice\((?!.whole-)")
 

@@ -19,6 +19,7 @@ COURSE_DATA = Path("data", "course.json")
 NOTES = Path("data", "notes.json")
 CELLS = Path("data", "cells.json")
 PROBLEMS = Path("data", "problems.json")
+REVIEW = Path("data", "review.json")
 
 
 @dataclass(frozen=True)
@@ -166,7 +167,7 @@ def read_data(here: Path, file: Path) -> dict[str, Any]:
     return {}
 
 
-@lru_cache(maxsize=3)  # every lab reads the notes; callers must not change the result
+@lru_cache(maxsize=4)  # every lab reads the notes; callers must not change the result
 def _parse_data(data: bytes) -> dict[str, Any]:
     return dict(json.loads(data))
 

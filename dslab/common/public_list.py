@@ -22,6 +22,7 @@ COURSE_FILES = re.compile(
     r"[^/]+|binder/(postBuild|jupyter_server_config\.py|(apt|runtime|requirements)\.txt)"
     r"|\.devcontainer/(Dockerfile|devcontainer\.json)|\.readme/lab\.gif"
     r"|notebooks/((workshops/|data/projects/)?README\.md|glossary\.md|studying\.md"
+    r"|revision\.md|review\.ipynb|data/review\.json"
     r"|data/(cells|course|notes|outline|problems)\.json|data/(chord|demers-rumours|pbs-table-4|raft-figure-16)\.csv"
     r"|data/projects/(auction\.py|(weak|fair|strong)/((claims|tests)\.toml|(design|marks)\.md|service\.py))"
     r"|data/projects/fair/failing-run\.json|workshops/questions/your_own_protocol\.py)"

@@ -54,8 +54,7 @@ class Practice(InCell, anywidget.AnyWidget):
 
     def _lesson(self, topic: str) -> dict[str, str]:
         """Return the title, relative path and first cell of a topic's lesson; nothing if its notebook is missing."""
-        number = topic_of(topic).part
-        taught_in = number if number in self._syllabus.contents.parts else self._syllabus.taught_in(topic)
+        taught_in = _taught_in(topic, self._syllabus)
         upwards = "" if self._folder == _notebook_folder() else "../"
         for book in self._syllabus.contents.notebooks:
             part = next((part for part in book.parts if part.number == taught_in), None)
@@ -104,6 +103,19 @@ class Overview(str):
 
 def _unavailable() -> tuple[str, ...]:
     return NOT_IN_A_BROWSER if sys.platform == "emscripten" else ()
+
+
+def weak_topics(folder: Path) -> dict[str, str]:
+    """Return a student's weak topics, the weakest first, each with the part or workshop that teaches it."""
+    syllabus, by_topic = read_syllabus(folder), scores.topic_scores(folder)
+    offered = [topic for topic in syllabus.practised if topic not in _unavailable()]
+    weak = [topic for topic in offered if by_topic.get(topic, 100) < scores.WEAK_BELOW]
+    return {topic: _taught_in(topic, syllabus) for topic in sorted(weak, key=by_topic.__getitem__)}
+
+
+def _taught_in(topic: str, syllabus: Syllabus) -> str:
+    number = topic_of(topic).part
+    return number if number in syllabus.contents.parts else syllabus.taught_in(topic)
 
 
 def _topics_of(part: str, syllabus: Syllabus) -> list[str]:

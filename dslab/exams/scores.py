@@ -8,8 +8,12 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from pathlib import Path
+from statistics import fmean
 
 FILE = ".dslab-practice"
+# As in static/scores.js:
+RECENT_TRIES = 3
+WEAK_BELOW = 80  # per cent
 
 
 def read_tries(folder: Path) -> dict[str, tuple[str, int]]:
@@ -20,6 +24,14 @@ def read_tries(folder: Path) -> dict[str, tuple[str, int]]:
         return {}
     lines = re.findall(r"(?m)^(\S+) (\w+) (100|\d\d?)%$", text)
     return {question: (topic, int(percent)) for question, topic, percent in lines}
+
+
+def topic_scores(folder: Path) -> dict[str, float]:
+    """Return the average per cent of the recent tries at each topic that has any."""
+    tries: dict[str, list[int]] = {}
+    for topic, percent in read_tries(folder).values():
+        tries.setdefault(topic, []).append(percent)
+    return {topic: fmean(percents[-RECENT_TRIES:]) for topic, percents in tries.items()}
 
 
 def add_tries(folder: Path, tries: Mapping[str, tuple[str, int]]) -> None:

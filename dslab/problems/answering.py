@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from dslab.problems.false_line import FATES, FalseLine
+from dslab.problems.false_line import FalseLine
 from dslab.problems.keys import find_key
 from dslab.problems.problem import Problem
 from dslab.problems.runs import Run
@@ -72,8 +72,7 @@ def first_false_line(problem_id: str) -> Any:
     question = find_key(problem_id)
     if not isinstance(question, FalseLine):
         return show_missing(problem_id)
-    lines = [line._asdict() | {"verdict": FATES[line.fate]} for line in question.lines]
-    return LinePicker(problem_id, lines, question.record_name(problem_id))
+    return LinePicker(problem_id, question.shown_lines(), question.record_name(problem_id))
 
 
 def run_in(problem: Problem | FalseLine | None) -> Run | None:

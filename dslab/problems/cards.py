@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from typing import Any
+from zlib import crc32
 
 from IPython.display import display
 
@@ -14,6 +15,7 @@ from dslab.problems.runs import Run
 from dslab.sim.wording import listed
 from dslab.widgets.notebook.shell import request_of_person
 from dslab.widgets.progress.first_answers import ask_question, note_answers
+from dslab.widgets.progress.mistakes import note_mistake
 from dslab.widgets.progress.show import is_solved, record_question
 from dslab.widgets.progress.verdicts import open_card, right_card, wrong_card
 
@@ -26,8 +28,8 @@ def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) 
     """Show the first blank that is wrong or unreadable, or else the open ones, or else a tick."""
     results = problem.results(answers)
     ask_question(record_name := problem.record_name(problem_id))
-    if request_of_person() and not is_solved(problem_id):  # whoever has solved it is past the first attempt
-        note_answers(record_name, _attempts(problem, answers, results))
+    if request_of_person():
+        _record_attempts(problem_id, record_name, _attempts(problem, answers, results), results)
     runs = {name: blank for name, blank in problem.blanks.items() if isinstance(blank, Run)}
     right = [f"`{name}`" for name, result in results.items() if result is True]
     facts = [run.violation for name, run in runs.items() if results[name] is True]
@@ -52,6 +54,15 @@ def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) 
         tick = {"tick": record_question(problem_id), "judged": ""} if request_of_person() else {}
         text = " ".join([*facts, problem.afterwards])
         _show(f"Right. {text}", right_card("Right.", text), **tick)
+
+
+def _record_attempts(problem_id: str, record_name: str, attempts: Answers, results: Mapping[str, Result]) -> None:
+    """Save the first answers, and note a wrong answer for *Review*."""
+    if not is_solved(problem_id):  # whoever has solved it is past the first attempt
+        note_answers(record_name, attempts)
+    wrong = {name: attempt for name, attempt in attempts.items() if results[name] is not True}
+    if wrong:
+        note_mistake(problem_id, attempt=f"{crc32(ascii(wrong).encode()):08x}")
 
 
 def _attempts(problem: Problem, answers: Mapping[str, Any], results: Mapping[str, Result]) -> Answers:

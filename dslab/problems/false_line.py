@@ -50,6 +50,10 @@ class FalseLine:
         self.assumption, self.run, self.lines = assumption, run, lines
         self.first = lines[fates.index("first")]
 
+    def shown_lines(self) -> list[dict[str, str]]:
+        """Return the lines as the picker takes them, each with the verdict that picking it shows."""
+        return [line._asdict() | {"verdict": FATES[line.fate]} for line in self.lines]
+
     def record_name(self, problem_id: str) -> str:
         """Return the name under which a student's first answer is saved."""
         return record_name(problem_id, self.assumption, [line.label for line in self.lines])

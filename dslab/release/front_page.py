@@ -41,6 +41,7 @@ _PAGES = {
     "notebooks/README.md": "The course plan",
     "notebooks/studying.md": "Help with studying",
     "notebooks/glossary.md": "The glossary",
+    "notebooks/revision.md": "The revision sheet",
     "dslab/docs/README.md": "The manual",
     "LICENSE": "The licence",
 }

@@ -10,8 +10,14 @@ from .bundle import STATIC, program, with_imports
 from .notebook.shell import request_of_person
 from .onpage import OnPage
 from .progress.first_answers import ask_question, note_answers
+from .progress.mistakes import note_mistake
 from .progress.pieces import _style
 from .progress.show import is_solved, record_question
+
+
+def picker_style() -> str:
+    """Return the style sheet of the picker, which *Review* shows too."""
+    return _style() + (STATIC / "question.css").read_text("utf-8")
 
 
 class LinePicker(OnPage):
@@ -24,8 +30,7 @@ class LinePicker(OnPage):
     def __init__(self, question_id: str, lines: list[dict[str, str]], record_name: str) -> None:
         self._question_id, self._record_name = question_id, record_name
         ask_question(record_name)
-        style = _style() + (STATIC / "question.css").read_text("utf-8")
-        self._run_in_page(program(with_imports(["proof/question"]), "render: renderQuestion"), style)
+        self._run_in_page(program(with_imports(["proof/question"]), "render: renderQuestion"), picker_style())
         solved = request_of_person() is not None and is_solved(question_id)
         picked = [line["fate"] for line in lines].index("first") if solved else -1
         super().__init__(lines=lines, picked=picked, solved=solved)
@@ -40,6 +45,8 @@ class LinePicker(OnPage):
         if self.lines[self.picked]["fate"] == "first":
             record_question(self._question_id)
             self.solved = True
+        else:
+            note_mistake(self._question_id)
 
     def _repr_mimebundle_(self, **options: Any) -> tuple[dict[str, Any], dict[str, Any]]:
         """Return the widget and, for places without a kernel, the lines without their fates."""

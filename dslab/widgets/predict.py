@@ -13,12 +13,15 @@ from dslab.sim import DslabError
 from dslab.sim.schedule import to_us
 
 from .progress.first_answers import ask_question, note_answers
+from .progress.mistakes import note_mistake, running_prediction
 
 COUNTED_FROM = 3  # answers with the same confidence; fewer say nothing
 _NUMBER = re.compile(r"-?\b\d[\d,]*(?:\.\d+)?")
 
 # For each question whose outcome this kernel has shown: the confidence of the first answer, and whether it was right.
 _first_answers: dict[tuple[str, ...], tuple[int | None, bool]] = {}
+# By their record names, the ids of the course's questions that were asked and have had no wrong answer since.
+_for_review: dict[str, str] = {}
 
 
 class PredictionError(DslabError):
@@ -82,8 +85,18 @@ class Prediction:
         return record_name("prediction", self.question, sorted(option[0] for option in self.options))
 
     def _ask(self) -> None:
-        """Is called by each widget that asks this question, so that the first answer to it is saved."""
+        """Is called by each widget that asks this question, so that the answer to it is saved."""
         ask_question(self._record_name)
+        _for_review[self._record_name] = running_prediction()
+
+    def _save(self, choice: str, confidence: int | None) -> None:
+        """Saves an answer as soon as it is locked, because the student may never play the run to its outcome."""
+        confidence = confidence if confidence in (1, 2, 3) else None
+        how_sure = {"confidence": str(confidence)} if confidence else {}
+        note_answers(self._record_name, {"choice": choice, **how_sure}, whole=True)
+        if choice != self.right and (question_id := _for_review.pop(self._record_name, "")):
+            wording = {"question": self.question, "options": self.options, "right": self.right}
+            note_mistake(question_id, confidence=confidence, prediction=wording)
 
     def spec(self) -> dict[str, Any]:
         """What the browser may know before the answer is given."""
@@ -119,9 +132,7 @@ class Prediction:
         answers = _first_answers if shown else dict(_first_answers)
         key = (self.question, *(option[1] for option in self.options))
         answers.setdefault(key, (confidence, choice == self.right))
-        if shown:
-            how_sure = {"confidence": str(confidence)} if confidence in (1, 2, 3) else {}
-            note_answers(self._record_name, {"choice": choice, **how_sure}, whole=True)
+        self._save(choice, confidence)
         alike = [right for sure, right in answers.values() if sure == confidence]
         count = [sum(alike), len(alike)] if confidence in (1, 2, 3) and len(alike) >= COUNTED_FROM else None
         return {**self.feedback(choice), "answer_reason": self.option(self.right)[2], "count": count, "shown": shown}

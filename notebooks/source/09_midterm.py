@@ -3,7 +3,7 @@
 #
 # Here you can practise on exam-style questions as often as you like. The next cell shows what your course's midterm
 # covers. If a section has more topics than questions, the exam draws only some of those topics, so prepare for all of
-# them.
+# them. The [revision sheet](revision.md) has the "In short" of every part on one page.
 
 # %% name="midterm-topics" tags=["explain"]
 from dslab import show_topics

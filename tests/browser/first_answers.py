@@ -6,8 +6,8 @@ from pathlib import Path
 from playwright.sync_api import Page
 
 from dslab.common.first_answers import records_in
+from dslab.widgets.progress.first_answers import NOTICE
 
-from .assertions import expect
 from .predictions import answer, see_outcome
 
 CELLS = {
@@ -31,6 +31,8 @@ RUN = """async ([index, code]) => {
 }"""
 HAS_ANSWERS = """(count) => count === Object.keys(
   window.jupyterapp.shell.currentWidget.context.model.getMetadata("dslab_first")?.answers ?? {}).length"""
+HAS_LINES = """() => 3 === window.jupyterapp.shell.currentWidget.context.model.toJSON().cells
+  .filter(({ outputs }) => outputs?.some(({ metadata }) => metadata?.dslab?.first)).length"""
 SAVE = "() => window.jupyterapp.shell.currentWidget.context.save()"
 
 
@@ -38,7 +40,8 @@ def run_questions(page: Page, term: str = "...") -> None:
     """Run the three cells, with this answer to the problem."""
     for index, code in enumerate(CELLS.values()):
         page.evaluate(RUN, [index, code.replace("%s", term)])
-    expect(page.get_by_text("Your first answer is saved in this notebook.")).to_have_count(3)
+    page.wait_for_function(HAS_LINES)
+    assert page.get_by_text(NOTICE).count() <= 1
 
 
 def click_answers(page: Page, line: int, choice: str) -> None:

@@ -149,7 +149,7 @@ def take_the_corrections(clone: Path) -> None:
     assert set(run(clone, "git diff --name-only --diff-filter=U").split()) == {
         "dslab/notebooks.sha256", "notebooks/03-storage.ipynb", "notebooks/README.md", "notebooks/data/course.json",
         "notebooks/data/cells.json", "notebooks/data/outline.json", "notebooks/source/course.toml",
-        "notebooks/source/built.txt"}
+        "notebooks/source/built.txt", "notebooks/data/review.json"}
     assert re.fullmatch(r".*course\.toml\D+3\b.*there is a Git merge conflict.*\n", run(clone, build, status=1))
     write(clone, "course.toml", choice.replace('"spanner"', '"spanner", "backups"'))
 

@@ -23,7 +23,7 @@ def test_every_notebook_has_a_source_and_every_source_a_notebook():
     assert {*NOTEBOOKS.glob("source/[!._]*.py"), *NOTEBOOKS.glob("source/workshops/[!._]*.py")} <= {*all_sources_in()}
     omitted = {NOTEBOOKS / notebook_place(path) for path in read_course().omitted}
     built = {*NOTEBOOKS.glob("*.ipynb"), *NOTEBOOKS.glob("workshops/*.ipynb")}
-    assert built - omitted == {NOTEBOOKS / notebook_place(path) for path in SOURCES}
+    assert built - omitted - {NOTEBOOKS / "review.ipynb"} == {NOTEBOOKS / notebook_place(path) for path in SOURCES}
 
 
 @pytest.mark.notebook("00-start-here")

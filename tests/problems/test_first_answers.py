@@ -9,7 +9,7 @@ from jupyter_client.manager import start_new_kernel
 from dslab.common import first_answers
 from dslab.common.contents import COURSE_DATA
 from dslab.common.first_answers import IN_NOTEBOOK, as_literal, read_literal, records_in, stored
-from dslab.widgets.progress.first_answers import FILE
+from dslab.widgets.progress.first_answers import FILE, NOTICE
 
 from .test_cards import write_course
 
@@ -75,10 +75,23 @@ def test_clicks_are_saved_once_and_the_next_lines_carry_them_too(run):
     assert run("picker.picked = 2") == {"line": {"choice": "step 3"}}
     assert run("picker.picked = 1") is None
     assert run(LAB) == {"line": {"choice": "step 3"}}
-    assert run('lab.answer("yes", 1); lab.prediction = {"choice": "no", "confidence": None, "change": True}') is None
-    assert run('lab.cursor = {"branch": "main", "time_us": 100_000}')["prediction"] == {"choice": "no"}
+    assert run('lab.answer("no")')["prediction"] == {"choice": "no"}  # although the run has not been played
+    assert run('lab.prediction = {"choice": "yes", "confidence": 1, "change": True}') is None
+    assert run('lab.cursor = {"branch": "main", "time_us": 100_000}') is None
     again = run(f'{LAB}\nlab.answer("yes", 3); lab.cursor = {{"branch": "main", "time_us": 100_000}}')
     assert again["prediction"] == {"choice": "no"}
+
+
+@pytest.mark.slow
+def test_the_notice_stands_below_one_question_until_an_answer_is_saved(run):
+    def notices(code):
+        run(code)
+        return [line["data"]["text/plain"] for line in run.lines]
+
+    assert notices('problems.check("sum")') == [NOTICE]
+    assert notices('problems.first_false_line("line")') == [""]
+    assert notices('problems.check("sum", a=1)') == [NOTICE]
+    assert notices('problems.check("sum", a=2)') == [""]
 
 
 @pytest.mark.slow

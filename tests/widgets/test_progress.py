@@ -125,7 +125,21 @@ def test_a_failure_takes_a_tick_back_until_the_check_passes_again(tmp_path):
 def test_the_ticks_of_a_released_file_were_right_once(passes, tmp_path):
     (tmp_path / FILE).write_text("\n2026-03-01 a-check\n2026-03-02 b-first")
     assert says("01-one") == ("0 of 3 exercises correct. 1 answer passed earlier but must be checked again. "
-                              "Next: make <b> (8 minutes). You got this far on 2 March.")
+                              "Next: make <a> (5 minutes). You got this far on 2 March.")
+
+
+def test_the_next_step_is_an_answer_that_passed_once_and_no_longer_does(passes):
+    passes("a")
+    passes("c")
+    card = show.Progress("", json.dumps({"c": "f = 0"})).card
+    assert "Next: make <c>" in card.text and 'href="#cell-id=c-task" itemref="01-one.ipynb">Go on' in card.html
+
+
+def test_the_card_links_to_review_if_the_folder_has_that_notebook(passes, tmp_path):
+    assert "review.ipynb" not in show.Progress("").card.html
+    (tmp_path / "review.ipynb").touch()
+    assert 'href="review.ipynb">Review' in show.Progress("").card.html
+    assert 'href="../review.ipynb">Review' in show.Progress("more").card.html
 
 
 def test_go_on_skips_no_cell_in_any_notebook():

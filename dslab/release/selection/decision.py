@@ -22,6 +22,7 @@ from dslab.common.public_list import (
     lines_to_add,
     read_lines,
 )
+from dslab.common.review_notebook import REVIEW_NOTEBOOK, review_notebook
 from dslab.common.terminal import command_line
 from dslab.release.cells import has_name, is_answered, key, parse, to_bytes
 from dslab.release.files import COURSE_FILE, SOURCES, CourseError, Files, is_hidden, is_local, omitted_in, read
@@ -33,6 +34,7 @@ from dslab.release.selection.secret_text import Secrets, secrets_in
 from dslab.release.selection.unpacking import members_of
 
 PUBLIC = f"notebooks/{COURSE_LIST}"
+_REVIEW = f"notebooks/{REVIEW_NOTEBOOK}"
 NOT_LISTED = "not listed"
 PACKAGE_LIST = Path(__file__).with_name("package_files.txt")  # what dslab ships; all else there is a lecturer's
 _SEE = 'see "What students get" in dslab/docs/giving-out.md'
@@ -186,6 +188,8 @@ class _Selector:
                     self.collect(inner, entry)
         elif path.is_file() and is_hidden(name):
             self.hidden[_digest(path.read_bytes())] = name
+        elif path.is_file() and name == _REVIEW:  # the lecturer's copy may hold the outputs of a sitting
+            self.candidates[name] = review_notebook().encode()
         elif path.is_file() and (is_wanted or self._is_built(name, path)):
             self.candidates[name] = path.read_bytes()
         elif path.is_file():
@@ -229,7 +233,7 @@ class _Selector:
         """Judge all that was collected. The package's code comes first, since a handout may quote it."""
         selection, secrets = self.selection, self.selection.secrets
         for name, data in sorted(self.candidates.items(), key=lambda file: not _is_module(*file)):
-            if _EXAMPLES.fullmatch(name):
+            if _EXAMPLES.fullmatch(name) or name == _REVIEW:
                 continue
             if self._is_built(name, self.notebooks / name.removeprefix("notebooks/")) or COURSE_FILES.fullmatch(name):
                 self._check_course_file(name, data)

@@ -10,6 +10,7 @@ from urllib.parse import quote
 
 from dslab.common.contents import Exercise, Notebook, Part
 from dslab.common.notebook_host import COLAB_LINKS, current_host
+from dslab.common.review_notebook import REVIEW_NOTEBOOK
 from dslab.sim.wording import count
 
 from .pieces import button, card, segments, words
@@ -62,7 +63,8 @@ class Cards:
                     for part in self.here.parts]
         else:
             rows = self._course_rows(schedule or {}, coming)
-        top = f'<div class="dc-line">{words(head, sentence)}{button("Go on" if latest else "Start", link)}</div>'
+        go_on = button("Go on" if latest else "Start", link)
+        top = f'<div class="dc-line">{words(head, sentence)}{self._review_link()}{go_on}</div>'
         listed = f'<div class="dc-rows">{"".join(rows)}</div>'
         if self.here and any(part.number for part in self.here.parts):  # the text above the card lists these parts
             listed = f'<details class="dc-parts"><summary>Exercises by part</summary>{listed}</details>'
@@ -91,6 +93,13 @@ class Cards:
                 + f"<span>{self.done} of {len(self.exercises)}</span> "
                 + f'<span class="dc-words">{escape(sentence)}</span>{button("Go on", self._after(exercise) or link)}')
         return right_card(f"Right. {exercise.learned}", tried, rest, judged)
+
+    def _review_link(self) -> str:
+        """Return the link to *Review*, if the student's folder has that notebook."""
+        if not self.record.path or not self.record.path.with_name(REVIEW_NOTEBOOK.name).is_file():
+            return ""
+        link = self._link(Notebook(REVIEW_NOTEBOOK.stem, "Review", REVIEW_NOTEBOOK.name, []), "")
+        return f' <a class="dc-review" {link}>Review</a>'
 
     def _questions(self, part: Part) -> str:
         solved = sum(name in self.record.passed for name in part.questions)

@@ -1,4 +1,4 @@
-"""Saves a student's first answer to a question in the line below it. No grader reads these lines.
+"""Saves a student's first answer to a question in an invisible line below it. No grader reads these lines.
 
 A cell that runs again loses its output, so the answers are also kept in a file beside the notebooks, from which the
 line is written anew. Lines are only added to that file, so two kernels cannot overwrite each other's. On a new machine
@@ -20,7 +20,7 @@ from dslab.common.notebook_host import has_extension, notebook_path
 from ..notebook.shell import notebook_shell, request_of_person
 
 FILE = ".dslab-first-answers"
-NOTICE = "Your first answer is saved in this notebook. It never affects your mark."
+NOTICE = "Your first answer to each question is saved in its notebook. It never affects your mark."
 _STYLE = "color: var(--jp-content-font-color2, inherit)"
 
 _lines: dict[str, _Line] = {}  # the latest line below each question
@@ -73,6 +73,9 @@ class _Line:
         in_file = self._read()
         known = merged([stored(in_notebook), stored(in_file)])
         self.answers = known.get(name, {})
+        # The notice stands below one question only, and is gone once the student has answered any.
+        others = [line for other, line in _lines.items() if other != name]
+        self.has_notice = not known and not any(line.has_notice for line in others)
         if brought := {key: blanks for key, blanks in known.items() if blanks.keys() - in_file.get(key, {}).keys()}:
             self._write(brought)
         notebook_shell().events.register("post_run_cell", self._show)
@@ -108,5 +111,7 @@ class _Line:
 
     def _repr_mimebundle_(self, **_: object) -> tuple[dict[str, str], dict[str, Any]]:
         records = ({} if has_extension() else _late) | ({self._name: self.answers} if self.answers else {})
-        data = {"text/plain": NOTICE, "text/html": f'<small style="{_STYLE}">{NOTICE}</small>'}
+        data = {"text/plain": "", "text/html": "<span hidden></span>"}
+        if self.has_notice:
+            data = {"text/plain": NOTICE, "text/html": f'<small style="{_STYLE}">{NOTICE}</small>'}
         return data, {"dslab": {"first": stored(records)}}

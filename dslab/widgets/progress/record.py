@@ -108,7 +108,7 @@ class Record:
         return next(((owners[check], day) for check, day in reversed(self.passed.items()) if check in owners), None)
 
     def next_open(self, exercises: list[Exercise], start: Exercise | None) -> Exercise | None:
-        """The first open exercise from `start` on; then those that were skipped, and those that were right once."""
+        """An exercise that was right once and no longer is; else the first open one from `start` on, or before it."""
         at = exercises.index(start) if start else 0
         left = [one for one in exercises[at:] + exercises[:at] if not self.is_right(one)]
-        return min(left, key=self.is_done, default=None)
+        return max(left, key=self.is_done, default=None)

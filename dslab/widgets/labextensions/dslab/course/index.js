@@ -1,7 +1,8 @@
 // Puts the course into the side panel wherever there is one, and keeps the panel and the student's place up to date.
 import { questionOf } from "../exercises.js";
 import { findCourse, folderOf, nameOf } from "./files.js";
-import { followReader, offerOnCards, rememberPlace } from "./place.js";
+import { followReader, rememberPlace } from "./place.js";
+import { countDue } from "./review.js";
 import { checksumOfCells, keepTicks, readProgress } from "./ticks.js";
 import { CourseView, STYLE } from "./view.js";
 
@@ -72,13 +73,12 @@ class CoursePanel {
   }
 
   async draw() {
-    const { course, lab: { app, panels } } = this;
+    const { course, lab: { panels } } = this;
     if (!course) return;
     const progress = await readProgress(course, panels);
-    this.view.draw(course, progress);
+    this.view.draw(course, progress, await countDue(course));
     for (const panel of panels) {
       if (!course.notebookOf(panel)) continue;
-      offerOnCards(app, course, panel);
       for (const cell of panel.content.widgets) {
         const question = questionOf(cell.model);
         cell.toggleClass("dslab-solved", Boolean(question && progress.isSolved(question)));

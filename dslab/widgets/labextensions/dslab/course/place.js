@@ -1,5 +1,4 @@
 // Follows where the student is in a notebook, and leads back there. Nothing of this is written into the notebook.
-import { element, outputsOf } from "../cells.js";
 
 const EDGE_PX = 20; // a cell of which less shows is out of sight
 
@@ -89,27 +88,4 @@ export async function openAt(app, { path, cells }) {
   await panel.context.ready;
   const cell = cells.find((id) => panel.content.widgets.some(({ model }) => model.id === id));
   if (cell && cell !== cells[0]) await app.commands.execute("dslab:go-to", { path, cell });
-}
-
-const watched = new WeakMap();
-
-/** Put *Continue* on a notebook's progress cards, on the page only, and again whenever they are drawn anew. */
-export function offerOnCards(app, course, panel) {
-  for (const { model, outputArea } of panel.content.widgets) {
-    const name = outputsOf(model).find(({ metadata }) => typeof metadata.dslab?.progress === "string")?.metadata.dslab.progress;
-    if (name === undefined) continue;
-    const offer = () => {
-      const way = () => continuation(course, name || undefined), label = way()?.label;
-      const old = outputArea.node.querySelector(".dslab-continue");
-      if (old?.textContent === label) return;
-      old?.remove();
-      if (!label) return;
-      outputArea.node.querySelector(".dslab-card > .dc-line > .dc-words")
-        ?.after(element("button", { className: "dslab-continue", onclick: () => openAt(app, way()) }, label));
-    };
-    watched.get(outputArea)?.disconnect();
-    watched.set(outputArea, new MutationObserver(offer));
-    watched.get(outputArea).observe(outputArea.node, { childList: true, subtree: true });
-    offer();
-  }
 }

@@ -1,6 +1,7 @@
-// Draws the side panel: *Continue*, and the weeks with their parts, workshops, ticks and work to hand in.
+// Draws the side panel: *Continue*, *Review*, and the weeks with their parts, workshops, ticks and work to hand in.
 import { element } from "../cells.js";
 import { continuation, openAt } from "./place.js";
+import { reviewButton } from "./review.js";
 
 export const STYLE = `
 #dslab-course { display: flex; flex-direction: column; min-width: var(--jp-sidebar-min-width, 250px); height: 100%; color: var(--jp-ui-font-color0);
@@ -32,7 +33,8 @@ export const STYLE = `
 .dslab-solved:not(:has(.dc-tick, .dc-lines))::after { content: "✓ You have solved this question."; display: block;
   margin-left: calc(var(--jp-cell-prompt-width) + var(--jp-cell-collapser-width));
   font: 600 var(--jp-ui-font-size1)/2 var(--jp-ui-font-family); color: var(--jp-ui-font-color0); }
-.dslab-card.dslab-card .dslab-continue ~ a.dc-button { border-color: var(--ds-line2); background: none; color: inherit; }
+.dslab-review-button { padding: 4px 12px; border: 1px solid var(--jp-border-color0); border-radius: 6px; background: none; color: inherit;
+  font: inherit; cursor: pointer; }
 .dslab-continue.dslab-continue { padding: 6px 12px; border: 1px solid transparent; border-radius: 6px; background: var(--jp-ui-font-color0);
   color: var(--jp-layout-color1); font: inherit; font-weight: 600; cursor: pointer; }`;
 
@@ -90,8 +92,8 @@ export class CourseView {
     this.app = app;
   }
 
-  /** Draw what has changed. The focus and the unfolded weeks stay. */
-  draw(course, progress) {
+  /** Draw what has changed. The focus and the unfolded weeks stay. `due` counts the questions for *Review*. */
+  draw(course, progress, due) {
     this.course = course;
     this.progress = progress;
     const way = continuation(course), groups = groupsOf(course), first = course.notebooks.find((notebook) => course.pathOf(notebook));
@@ -100,6 +102,7 @@ export class CourseView {
     const onclick = () => openAt(this.app, continuation(this.course) ?? { path: this.course.pathOf(first), cells: [first.parts[0]?.cell] });
     const head = [element("button", { className: "dslab-continue", disabled: !first, onclick }, way?.label ?? "Start the course")];
     if (this.#count(required)) head.push(small(`${this.#count(required)} exercises correct`));
+    head.push(...reviewButton(this.app, course, due));
     if (course.problem) head.push(element("small", { role: "alert" }, course.problem));
     const folds = groups.map((group) => this.#group(group, here));
     const drawn = course.folder + [...head, ...folds].map((node) => node.outerHTML).join("");

@@ -1,0 +1,142 @@
+"""A student's wrong answers, and the days on which *Review* asks those questions again. No grader reads them.
+
+The record is a file beside the notebooks, with one JSON object per judged answer. Lines are only added, so two kernels
+cannot overwrite each other's, and a damaged line costs one answer. It is kept apart from the first answers, which
+travel in the notebook to the lecturer and never change.
+"""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from dataclasses import dataclass, field
+from datetime import date, timedelta
+from pathlib import Path
+from typing import Any
+
+from dslab.common.contents import REVIEW, course_folder, read_data
+from dslab.common.notebook_host import cell_id
+
+from ..notebook.shell import notebook_shell, request_of_person
+
+FILE = ".dslab-review"
+DUE_DAYS = Path("data", "dslab-review.json")  # for the side panel, because a server hands out no hidden file
+WAITS = (1, 3, 7, 21)  # days, by the number of right answers since the last wrong one
+
+
+@dataclass
+class Mistake:
+    """A question that was answered wrongly.
+
+    Attributes:
+        streak: the number of right answers since the last wrong one.
+        confidence: the highest with which a wrong answer was given, from 1 to 3. Only predictions ask for it.
+        attempt: a digest of the last wrong answer in a problem's cell.
+        prediction: its question, options and right option. They are in the package's code, which the build does not
+            import for the course's data.
+    """
+
+    id: str
+    due: date
+    streak: int = 0
+    confidence: int = 1
+    attempt: str = ""
+    prediction: dict[str, Any] = field(default_factory=dict)
+
+    @property
+    def is_retired(self) -> bool:
+        return self.streak >= len(WAITS)
+
+
+def today() -> date:
+    """Return the day by which questions become due. Tests replace this function."""
+    return date.today()
+
+
+def kernel_folder() -> Path:
+    """Return the folder in which the kernel started, since a cell may have changed directory."""
+    return Path(getattr(notebook_shell(), "starting_dir", None) or Path.cwd())
+
+
+class Mistakes:
+    """The record in a folder of notebooks, as it is now."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.by_id: dict[str, Mistake] = {}
+        lines = []
+        with suppress(OSError):
+            lines = (folder / FILE).read_text("utf-8-sig", "replace").splitlines()
+        for line in lines:
+            with suppress(ValueError, TypeError, KeyError, OverflowError, RecursionError):
+                self._apply(json.loads(line))
+
+    def _apply(self, entry: dict[str, Any]) -> None:
+        day = date.fromisoformat(entry["day"])
+        mistake = self.by_id.get(entry["id"])
+        if not entry["right"]:
+            mistake = mistake or Mistake(entry["id"], day)
+            mistake.confidence = max(mistake.confidence, entry.get("confidence") or 1)
+            mistake.attempt = entry.get("attempt", mistake.attempt)
+            mistake.prediction = entry.get("prediction", mistake.prediction)
+            mistake.streak = 0
+        elif mistake and mistake.due <= day:  # a second tab may have asked the same question today
+            mistake.streak += 1
+        else:
+            return
+        if not mistake.is_retired:
+            mistake.due = day + timedelta(WAITS[mistake.streak])
+        self.by_id[mistake.id] = mistake
+
+    def add(self, question_id: str, *, right: bool, **details: Any) -> None:
+        """Record an answer. `details` are the attributes of `Mistake` that it sets.
+
+        Raises:
+            OSError: the file cannot be written.
+        """
+        entry = {"day": today().isoformat(), "id": question_id, "right": right, **details}
+        with (self.folder / FILE).open("a", encoding="utf-8") as file:
+            file.write("\n" + json.dumps(entry))  # the line before may have been cut off
+        self._apply(entry)
+        self.export()
+
+    def waiting(self) -> list[Mistake]:
+        """Return the mistakes that *Review* can ask and has not retired: the confident ones first, then the oldest."""
+        askable = read_data(self.folder, REVIEW).get("questions", {})
+        waiting = [mistake for mistake in self.by_id.values() if mistake.id in askable and not mistake.is_retired]
+        return sorted(waiting, key=lambda mistake: (-mistake.confidence, mistake.due))
+
+    def due(self) -> list[Mistake]:
+        """Return those of the waiting mistakes whose day has come."""
+        return [mistake for mistake in self.waiting() if mistake.due <= today()]
+
+    def export(self) -> None:
+        """Write the day of each waiting mistake, so that the side panel can count them without a kernel."""
+        file = self.folder / DUE_DAYS
+        days = sorted(mistake.due.isoformat() for mistake in self.waiting())
+        if days or file.exists():
+            with suppress(OSError):
+                file.write_text(json.dumps(days), "utf-8")
+
+
+def note_mistake(question_id: str, **details: Any) -> None:
+    """Record a wrong answer in a lesson. Right ones count only in *Review*, where the answer is not in sight."""
+    mistakes = Mistakes(course_folder(kernel_folder()))
+    earlier = mistakes.by_id.get(question_id)
+    if earlier and earlier.attempt == details.get("attempt"):
+        return  # running the same cell again, as *Run All* does, is not a new answer
+    with suppress(OSError):  # the lesson must go on in a folder that cannot be written
+        mistakes.add(question_id, right=False, **details)
+
+
+def running_prediction() -> str:
+    """Return the id of the course's prediction whose cell a person is running, or ""."""
+    request = request_of_person()
+    if not request:
+        return ""
+    code = request["content"].get("code", "")
+    questions = read_data(kernel_folder(), REVIEW).get("questions", {})
+    found = [name for name, question in questions.items() if "call" in question and question["call"] in code]
+    if cell_id(request) in found:
+        return cell_id(request)
+    return found[0] if found else ""  # not every host tells the id of the running cell
