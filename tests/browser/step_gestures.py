@@ -56,7 +56,11 @@ GESTURES: dict[str, list[str | None]] = {
     ],
     "vector-break": ["play", "drag TARGET as reaches Cem"],
     "election-break": ["drag TARGET as the last arrow that reaches n2"],
-    "election-own-ring": ["play", "Start over; click n2 as any server; Crash"],
+    "election-own-ring": [
+        "play",
+        "Start over; click TARGET as from n2 to n3; Delay…; Apply",
+        "Start over; click n2 as any server; Crash",
+    ],
     "paxos-play": ["play"],
     "paxos-predict-own-mind": ["Start over; drag TARGET as Accept"],
     "paxos-own-mind-broken": ["Step; Step; Step; Step; Step"],
@@ -71,6 +75,7 @@ GESTURES: dict[str, list[str | None]] = {
     "raft-own": ["play; watch until 400; Request; Send", "click n1 as the leader; Crash"],
     "commit-write": ["play", "play", "click TARGET; Crash; Request; Send", "click TARGET; Restart", BY_HAND],
     "commit-break": ["play", "Start over; click n1 as one server; Crash"],
+    "commit-own": ["click TARGET; Crash"],
     "liars-play": ["play", 'edit ["n1"] => ["n1", "n2"]; play', BY_HAND],
     "total-play": ["play"],
     "total-break": ["click TARGET as from n1 to n2; Drop", WATCH],
@@ -84,6 +89,11 @@ GESTURES: dict[str, list[str | None]] = {
     "siblings-own": ["play"],
     "chord-dht": ["Put", "click n5 as the owner; Crash", "Get", "Add a server", "Partition; draw a line", "Heal"],
     "transfer-break": ["play; watch; drag TARGET as Commit"],
+    "transfer-again": [
+        "click TARGET; Crash",
+        "click TARGET; Restart",
+        "Start over; play; watch; drag TARGET as Commit",
+    ],
     "transfer-own": ["edit = 60 => = 35; play"],
     "spanner-play": ["Start over; click TARGET; Crash", "click TARGET; Crash together with eu1"],
     "spanner-break": [

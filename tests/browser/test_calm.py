@@ -9,7 +9,7 @@ from dslab import DslabError, Lab, Prediction, at, raft
 
 from .accessibility import axe_violations
 from .beside_python import show
-from .course_labs import course_labs
+from .course_labs import course_labs, edited_lab
 from .tabs import open_tab, use_control
 from .test_fit import ADD_TASK, STATIC, add_steps, draw, join
 
@@ -137,7 +137,7 @@ def test_a_goal_is_not_praised_beside_a_task(page):
 
 @pytest.mark.notebook("01-introduction")
 def test_an_old_violation_is_a_quiet_link_to_its_moment(page):
-    [(_, lab)] = course_labs("time-own")
+    lab = edited_lab("time-own", "ntp.cases.UNEVEN_LINK", "[]")  # every message takes the same time
     lab.skew("server", offset=-1000, at=0)
     lab.seek(1700)
     draw(page, lab, *ROOM)

@@ -75,7 +75,7 @@ def test_routine_dots_are_hidden_where_a_step_stops_play_and_return_with_the_nex
 
 @pytest.mark.notebook("01-introduction")
 def test_the_arrow_of_a_reply_goes_once_a_newer_reply_has_arrived(page: Page) -> None:
-    [(_, lab)] = course_labs("time-own")
+    lab = edited_lab("time-own", "ntp.cases.UNEVEN_LINK", "[]")  # every message takes the same time
     lab.skew("server", offset=-1000, at=0)
     on_a_laptop(page, lab)
     add_steps(page, {"Press play.": ""})

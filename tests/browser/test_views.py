@@ -81,6 +81,13 @@ def test_churn_agrees_with_the_keys_in_the_trace(page: Page, tmp_path: Path, ser
     assert Counter((giver, key) for giver, _, key in told) == Counter(before - after)
 
 
+def test_the_lab_of_the_students_ring_shows_how_many_replicas_moved(page: Page, tmp_path: Path):
+    lab = lab_of("placement-again")
+    lab.seek(3_300)
+    show(page, lab, tmp_path)
+    expect(page.locator(".ds-churn").get_by_text("14 of 120 replicas")).to_be_in_viewport()
+
+
 def test_the_ninth_key_makes_the_table_grow(page: Page, tmp_path: Path):
     lab = lab_of("placement-table")
     lab.request("a=1")

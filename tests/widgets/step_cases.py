@@ -132,6 +132,7 @@ CASES: dict[str, list[Step | None]] = {
     ],
     "election-own-ring": [
         Step(PLAY, misses=["1 crash n2"]),
+        Step("start delay n2 n3 200", misses=["start delay n1 n2 200", "start drop n2 n3"]),
         Step("start crash n2", "15 crash n4", misses=["start pause n2"]),
     ],
     "paxos-play": [Step(PLAY, "1 crash a1", misses=["1 crash a1, 1 crash a2"])],
@@ -203,6 +204,7 @@ CASES: dict[str, list[Step | None]] = {
         BY_HAND,
     ],
     "commit-break": [Step(PLAY, misses=["start crash n1"]), Step("start crash n1", misses=["start pause n1"])],
+    "commit-own": [Step("start crash n1", misses=["start crash n5", "start crash n2"])],
     "liars-play": [
         Step(PLAY, misses=['["n1"] => ["n1","n2"]']),
         Step('["n1"] => ["n1","n2"]', misses=['["n1"] => ["n1","n3"]', '["n1"] => ["n2"]']),
@@ -277,6 +279,14 @@ CASES: dict[str, list[Step | None]] = {
             "start delay n1 n3 200",
             misses=["40 delay n1 n3 40", "25 delay n1 n2 200", "start delay n1 n2 200"],
         )
+    ],
+    "transfer-again": [
+        Step("start crash n3", misses=["start crash n2", "60 crash n3"]),
+        Step(
+            "start crash n3, stop restart n3",
+            misses=["start crash n3", "start crash n2, 100 restart n2", "60 crash n3, 100 restart n3"],
+        ),
+        Step("start delay n1 n3 200", "40 delay n1 n3 90", misses=["start delay n1 n3 20", "start delay n1 n2 200"]),
     ],
     "transfer-own": [Step("= 60 => = 35", "= 60 => = 25", misses=[PLAY, "= 60 => = 10", "= 60 => = 45"])],
     "spanner-play": [

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from random import Random
 from typing import Any
 
+from dslab.protocols.as_code import keywords
 from dslab.protocols.returned import yes_or_no
 from dslab.sim import System
 from dslab.sim.specification import Specification
@@ -67,16 +68,20 @@ DEFER = [
 ]
 
 
-def deferring(answer: Callable[[str, Stamp, Stamp], bool]) -> System:
-    """Returns a system of three servers that each want the lock twice, and call your function on every request.
+def deferring(answer: Callable[[str, Stamp, Stamp], bool], *, turns: int = 2, **options: Any) -> System:
+    """Returns a system of three servers that compete for a lock, and call your function on every request.
 
     Args:
         answer: called as answer(state, mine, theirs), where `state` is "released", "wanted" or "held" and each request
             is a pair (timestamp, server). Your function must return True to defer the reply, or False to reply at once.
+        turns: how often each server enters the critical section.
+        options: other arguments of `mutual_exclusion.cluster`, such as orders=("AB", "BA").
     """
 
     class Deferring(Server):
         def should_defer(self, state: str, mine: Stamp, theirs: Stamp) -> bool:
             return yes_or_no("should_defer", answer(state, mine, theirs))
 
-    return cluster(3, server=Deferring, turns=2).replace(code=f"mutual_exclusion.steps.deferring({answer.__name__})")
+    given = keywords({"turns": turns, **options}, {"turns": 2})
+    system = cluster(3, server=Deferring, turns=turns, **options)
+    return system.replace(code=f"mutual_exclusion.steps.deferring({answer.__name__}{given})")

@@ -27,5 +27,6 @@ def speeds(*changes: tuple[int, float]) -> list[Action]:
 
 
 BEHIND = [at(0, "skew", node=CLIENT, offset=-300)]
-SLOW_QUERIES = [*BEHIND, *latencies(0, [60, 100], [5, 35])]
+UNEVEN_LINK = latencies(0, [60, 100], [5, 35])
+SLOW_QUERIES = [*BEHIND, *UNEVEN_LINK]
 NO_REPLY = [at(10, "crash", node=SERVER)]

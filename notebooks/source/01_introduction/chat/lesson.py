@@ -195,14 +195,15 @@ dslab.judge_numbers("number-messages", number_for_writing, number_for_receiving,
 # %% [markdown] name="chat-own-task" tags=["play"]
 # ### Your chat
 #
-# These peers sort messages by your timestamps, breaking ties by the author's name. This time, messages from Ada to Cem
-# are slow.
+# These peers sort messages by your timestamps, breaking ties by the author's name. Both earlier problems are back:
+# messages from Ada to Cem are slow, and Ben's wall clock is behind.
 #
 # 1. Press play and watch Cem's window.
 # 2. Open *Space-time* to see the timestamp of each event.
 
 # %% name="chat-own" tags=["play"] done=["end", ""] fold=true targets=["*Play*", ""]
-Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=chat.cases.SLOW_LINK,
+faults = [*chat.cases.SLOW_LINK, *chat.cases.SLOW_CLOCK]
+Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=faults,
     picture="Cluster", tabs=["Chat", "Space-time"], title="Your chat")
 
 # %% [markdown] name="chat-result" tags=["reflect"]

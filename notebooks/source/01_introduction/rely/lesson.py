@@ -181,6 +181,15 @@ import dslab
 dslab.judge_search("pass-it-on", Relay, dslab.broadcast.steps.crashes, announcer="n3", announcement="room 12",
                    latency=(8, 12), seed=5)
 
+# %% [markdown] name="rely-again-task" tags=["play"]
+# ### The sender crashes again
+#
+# Earlier, when n1 crashed after sending two copies, n4 and n5 never got the message. Here is the same crash, but all
+# servers now run your class. Press play and see whether all four correct servers deliver "exam at 9".
+
+# %% name="rely-again" tags=["play"] fold=true
+Lab(broadcast.cluster(server=Relay), schedule=broadcast.sender_faults(crash_after=2), until=40, title="Your servers")
+
 # %% [markdown] name="rely-own-task" tags=["play"]
 # ### What does your server rely on?
 #

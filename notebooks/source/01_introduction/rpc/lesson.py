@@ -475,6 +475,15 @@ system.staging = Staging(captions={"stub": "idle"}, labels={"Return": ending}, t
 Lab(system, schedule=[*rpc.cases.LOCAL, rpc.cases.call(0, "print A within 550")], start=25, until=2_000,
     request="print B", title="Your stub")
 
+# %% [markdown] name="rpc-own-answer" tags=["play"]
+# <details><summary>What happened?</summary>
+#
+# The dropped request only delays the call, which ends with `OK`. A server that does not respond would have frozen an
+# NFS client, but your stub ends the call with `DEADLINE_EXCEEDED` after 550 ms. Once n1 resumes, it prints the page
+# anyway.
+#
+# </details>
+
 # %% [markdown] name="rpc-summary" tags=["reflect"]
 # ### In short
 #

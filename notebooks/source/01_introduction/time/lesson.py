@@ -373,20 +373,22 @@ dslab.judge_runs("bound-the-clock", BoundedClock, dslab.ntp.steps.NARROW, seeds=
 # ### Try to break your client
 #
 # Run the next cell once your answer is correct. The drift bound is 0.05. The lab draws your interval as a band and
-# marks the true time.
+# marks the true time. Queries are slower than replies again, as in the first lab, where the estimate stayed wrong.
 #
-# 1. Press play. After a few replies, click the server and choose *Crash*. How does the width of your interval change?
+# 1. Press play. Does your interval contain the true time? After a few replies, click the server and choose *Crash*. How
+#    does the interval's width change?
 # 2. Press *Start over*. Click the server, choose *Inspect*, and press *Skew clock…*. Set *Ahead by, ms* to -1000 and
 #    press *Apply*.
 # 3. Watch the band. Does your interval still contain the true time?
 
 # %% name="time-own" tags=["play"] done=["delivered('Reply') then did('crash', 'server') then wait 2000", "did('skew', 'server', -1000)", "did('skew', 'server', -1000) then violated() then wait 1500"] fold=true targets=["*Play*; server", "*Start over*; server", ""]
-Lab(ntp.bounding(BoundedClock), until=5_000, tab="Clocks", title="Your client",
+Lab(ntp.bounding(BoundedClock), schedule=ntp.cases.UNEVEN_LINK, until=5_000, tab="Clocks", title="Your client",
     verbs=["crash", "restart", "skew", "drop", "delay", "duplicate"])
 
 # %% [markdown] name="time-own-answer" tags=["play"]
 # <details><summary>What happened?</summary>
 #
+# The slow queries that misled NTP's estimate do not mislead your client: its interval always contains the true time.
 # Without replies, the interval grows by about 100 ms per second but remains correct. When the server is wrong, as in
 # 2012, the interval misses the true time.
 #

@@ -174,15 +174,19 @@ dslab.verify("ring-pass", pass_on, dslab.ring.steps.passing, like=dslab.ring.ste
 # These five servers run your function. This time n2 has the highest number, so it should become the leader.
 #
 # 1. Press play and see which server becomes the leader.
-# 2. Press *Start over*. Click any server, choose *Crash*, and watch the election again.
+# 2. Press *Start over*. Click the message from n2 to n3, choose *Delay…*, and press *Apply*. Does one slow message
+#    still produce two leaders?
+# 3. Press *Start over*. Click any server, choose *Crash*, and watch the election again.
 
-# %% name="election-own-ring" tags=["play"] done=["end then not had('crash')", "did('crash') then end"] fold=true targets=["*Play*", "*Start over*"]
-Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), title="Your own ring")
+# %% name="election-own-ring" tags=["play"] done=["end then not had('crash')", "did('delay' where source == 'n2' and target == 'n3') then end", "did('crash') then end"] fold=true targets=["*Play*", "*Start over*; n2>n3", "*Start over*"]
+Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), start=5, title="Your own ring")
 
 # %% [markdown] name="election-explain-liveness" tags=["explain"]
-# Now nobody becomes leader, because no message gets past the crashed server. A ring with distinct numbers never elects
-# two leaders, but it may fail to elect any. "There will be a leader" is a *liveness* property: it says that something
-# good eventually happens.
+# The slow message that caused split brain earlier only postpones the result here: n2 is still the only leader.
+#
+# After the crash, however, nobody becomes leader, because no message gets past the crashed server. A ring with distinct
+# numbers never elects two leaders, but it may fail to elect any. "There will be a leader" is a *liveness* property: it
+# says that something good eventually happens.
 
 # %% [markdown] name="election-next" tags=["reflect"]
 # ### How Raft elects a leader

@@ -159,6 +159,14 @@ Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), unt
 # If both request A first, the loser holds nothing while it waits. The winner acquires B and finishes, and then the
 # loser follows.
 
+# %% [markdown] name="mutex-one-order-task" tags=["play"]
+# Here are the two transfers again, but now both acquire A first, and the servers use your function. Press play and see
+# whether both finish.
+
+# %% name="mutex-one-order" tags=["play"] fold=true
+Lab(mutual_exclusion.steps.deferring(should_defer, turns=1, starts=(10, 10, None), orders=("AB", "AB")), until=250,
+    tab="Waiting", title="Your locks in one order")
+
 # %% [markdown] name="mutex-summary" tags=["reflect"]
 # ### In short
 #

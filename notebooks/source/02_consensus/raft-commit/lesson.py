@@ -282,6 +282,26 @@ import dslab
 dslab.verify("raft-commit", new_commit_index, dslab.raft.variants.committing, like=dslab.raft.variants.pipelining,
              cases=dslab.raft.cases.rotated(dslab.raft.cases.COMMIT, 1, 21), seeds=builtins.range(501, 541), minutes=20)
 
+# %% [markdown] name="commit-own-task" tags=["play"]
+# ### The same crash with your rule
+#
+# This is the run in which a leader that only counts lost `x=1` after telling c1 that it was done. Now the leaders use
+# your function.
+#
+# 1. Click n1 and choose *Crash*. When does c1 get its reply?
+
+# %% name="commit-own" tags=["play"] done=["did('crash', 'n1' where at >= 352) then n5.role == 'leader' then answered('x=1')"] fold=true targets=["n1"]
+Lab(raft.variants.committing(new_commit_index, 5, clients=2), schedule=own_raft.N5_RETURNS, start=352, until=1_000,
+    tab="Log", title="Your commit rule")
+
+# %% [markdown] name="commit-own-answer" tags=["play"]
+# <details><summary>What happened?</summary>
+#
+# n5 still wins and replaces `x=1` with `y=2`, but n1 had not committed `x=1`, so c1 is still waiting. c1 retries, and
+# it gets its reply only once n5 has committed `x=1` at index 2. No acknowledged write is lost.
+#
+# </details>
+
 # %% [markdown] name="commit-kill-task" tags=["play"]
 # ### Kill a real leader
 #

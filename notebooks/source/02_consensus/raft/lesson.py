@@ -388,6 +388,16 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # %% name="raft-own" tags=["play"] done=["did('request') then any(commit_index > 0)", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true targets=["*Play*", ""]
 Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, tab="Log", title="Your votes")
 
+# %% [markdown] name="raft-again-task" tags=["play"]
+# Here are the two logs from your prediction again. If the longer log won, n1 would erase the committed entry `c=3`.
+# This time, your function decides. Press play and see whether n3 refuses its vote, becomes leader, and copies `c=3` to
+# n1.
+
+# %% name="raft-again" tags=["play"] fold=true
+case = raft.cases.LONG_LOG
+Lab(raft.variants.voting(grant_vote, 3, clients=3), schedule=case.schedule, until=case.until, start=370, tab="Log",
+    title="Two logs and your votes")
+
 # %% [markdown] name="raft-summary" tags=["reflect"]
 # ### In short
 #

@@ -181,6 +181,25 @@ import dslab
 
 dslab.judge_puzzles("history-puzzles", my_answers, {"d": (1, 4)}, proofs=True, minutes=4)
 
+# %% [markdown] name="histories-ordered-task" tags=["play"]
+# ### The slow follower again
+#
+# In the first lab, a delay of 80 ms made c2 read the old value 0. Here is the same run with one change: n3 no longer
+# answers a read on its own, but has n1 put it in order with the writes. Press play. What does c2 get, and how long does
+# it wait?
+
+# %% name="histories-ordered" tags=["play"] fold=true
+Lab(local_reads.cluster(3, server=local_reads.variants.EverythingInOrder, latency=10),
+    schedule=local_reads.cases.slow_follower(80), start=195, until=500, properties=[linearizable()],
+    title="Reads wait for the leader")
+
+# %% [markdown] name="histories-ordered-answer" tags=["play"]
+# <details><summary>Answer</summary>
+#
+# c2 gets 1, and the history is linearizable. The price is time: the read takes 110 ms instead of 20 ms.
+#
+# </details>
+
 # %% [markdown] name="histories-summary" tags=["reflect"]
 # ### In short
 #

@@ -200,6 +200,26 @@ Lab(placement_steps.owning(owner, 3), schedule=[
     at(100, "request", command="key1", to="n3"),
 ], until=200, picture="Lanes", title="Your ring")
 
+# %% [markdown] name="placement-again-task" tags=["play"]
+# ### A sixth server joins your ring
+#
+# With `hash % n`, the sixth server made 88 of the 120 replicas move. Here are the same keys and the same servers, now
+# with 16 points each. Your function finds each key's owner, and then the next server clockwise for the second replica.
+# Press play. How many replicas move, and where do they go?
+
+# %% name="placement-again" tags=["play"] fold=true
+case = consistent_hashing.cases.ONE_MORE
+Lab(consistent_hashing.variants.placing(owner), seed=case.seed, schedule=case.schedule, until=case.until, start=2_990,
+    tab="Churn", title="Your ring grows")
+
+# %% [markdown] name="placement-again-answer" tags=["play"]
+# <details><summary>Answer</summary>
+#
+# Only 14 of the 120 replicas move, instead of 88, and all of them go to the new server. A cache like last.fm's would
+# still find the other 106 where they were.
+#
+# </details>
+
 # %% [markdown] name="chord-play-task" tags=["play"]
 # ### A ring that no server knows completely
 #
@@ -696,6 +716,9 @@ show_without(chord.theory.PROOF, "M3")
 # only its neighbours and its fingers. For $n$ = 4, 8, 16, 32 and 64, let n1 look up every server's position, including
 # its own, in the simulator. Plot the mean number of hops against $n$, with a logarithmic axis for $n$. Estimate the
 # mean for 1,024 servers on a larger ring. Why is it lower than $\log_2 n$?
+#
+# Afterwards, you can run `python -m dslab experiment chord-paths` in a terminal to compare your curve with
+# measurements on random rings of up to 16,384 servers.
 #
 # <details><summary>Solution and marks</summary>
 #

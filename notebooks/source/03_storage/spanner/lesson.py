@@ -240,6 +240,26 @@ import dslab
 
 dslab.judge_runs("commit-wait", Coordinator, dslab.spanner.steps.ALL_RULES, seeds=builtins.range(3600, 3610))
 
+# %% [markdown] name="spanner-again-task" tags=["play"]
+# ### Ada's party again
+#
+# This is the run that you predicted, with the same wrong clocks and the same early read, but your class now coordinates
+# the commits. Press play. What does the boss see, and which write gets the higher timestamp?
+
+# %% name="spanner-again" tags=["play"] fold=true
+database = spanner.database(Coordinator)
+Lab(spanner.questions.with_timestamps(database), schedule=spanner.questions.HASTY_PARTY, start=10, until=500,
+    picture="Lanes", title="Ada's party with your commits")
+
+# %% [markdown] name="spanner-again-answer" tags=["play"]
+# <details><summary>Answer</summary>
+#
+# The boss finds the album public, but it still contains the old photo, because Ada is waiting for her first reply. The
+# album gets timestamp 210 as before, whereas the photo now gets about 270 instead of 70. No read can therefore find the
+# party photo in a public album.
+#
+# </details>
+
 # %% [markdown] name="spanner-own-task" tags=["play"]
 # ### Buy better clocks
 #

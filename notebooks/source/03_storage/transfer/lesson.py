@@ -202,6 +202,33 @@ import dslab
 
 dslab.judge_runs("commit-or-abort", Account, dslab.transfer.steps, seeds=builtins.range(3500, 3520), minutes=15)
 
+# %% [markdown] name="transfer-again-task" tags=["play"]
+# ### Try to lose the 30 euros again
+#
+# Both accounts now run your class, and n1's `Commit` is in transit to each of them.
+#
+# 1. Click n3 and choose *Crash*. Ada pays, but Ben's server is down, as at the start of this part.
+# 2. Click n3 and choose *Restart*. Does Ben get his money?
+# 3. Press *Start over* and play. As before, drag the head of the `Commit` for n3 down, below the timer that appears.
+#    How much money is left at the end?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…* and then *Apply*.
+#
+# </details>
+
+# %% name="transfer-again" tags=["play"] done=["did('crash', 'n3' where state.state == 'prepared') then wait 50", "did('crash', 'n3' where state.state == 'prepared') then did('restart', 'n3') then n3.state == 'committed'", "did('delay' where type == 'Decision' and target == 'n3' and by >= 80) then end"] fold=true targets=["n3", "n3", "*Start over*; *Play*; n1>n3:Commit below timer at n3"]
+Lab(transfer.bank(Account), start=44, until=300, title="Your accounts")
+
+# %% [markdown] name="transfer-again-answer" tags=["play"]
+# <details><summary>Answer</summary>
+#
+# Both runs end with 70 euros for Ada and 130 for Ben. The bank still has 200 euros, where the accounts that gave up
+# left only 170.
+#
+# </details>
+
 # %% [markdown] name="transfer-own-task" tags=["play"]
 # ### Block your bank
 #
