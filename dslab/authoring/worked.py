@@ -22,9 +22,8 @@ from dslab.authoring.links import without_fragments
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.outline import title_of
 from dslab.authoring.settings import read_text
+from dslab.common.model_answers import SUFFIX
 from dslab.grading.reading import regions
-
-SUFFIX = "-solutions"
 
 _INTRODUCTION = """# Model answers: {title}
 

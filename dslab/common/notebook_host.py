@@ -44,6 +44,11 @@ def cell_id(request: dict[str, Any]) -> str:
     return str(about_cell.get("cellId") or about_cell.get("colab", {}).get("cell_id") or "")
 
 
+def kernel_folder() -> Path:
+    """Returns the folder of the kernel's notebook. A kernel starts there, but a cell may have left it since."""
+    return Path(getattr(_shell(), "starting_dir", None) or Path.cwd())
+
+
 def notebook_path() -> str:
     """Returns the notebook's path as the host named it when the kernel started; "" if it named none."""
     names = vars(sys.modules["__main__"])

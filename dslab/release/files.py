@@ -32,7 +32,7 @@ _LOCAL = {
     STATE, BACKUPS, ".git", ".venv", "venv", ".jupyter", ".ipynb_checkpoints", ".virtual_documents", ".hypothesis",
     ".mypy_cache", ".pytest_cache", ".ruff_cache", ".ds_store", "__macosx", "__pycache__", "node_modules",
     ".dslab-progress", ".dslab-practice", "dslab-ticks.json", "dslab-place.json", "my-programs", RECORD,
-    ".dslab-first-answers", "dslab-review.json",
+    ".dslab-first-answers", ".dslab-kept-answers", ".dslab-review", "dslab-review.json",
 }  # fmt: skip
 
 

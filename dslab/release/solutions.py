@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from difflib import get_close_matches
 from pathlib import Path
 
+from dslab.common.model_answers import SUFFIX
 from dslab.release.files import CourseError, Files
 
 # Model answers that do a part of a marked build: their notebook, what they show, and the notebooks of that build.
@@ -51,7 +52,7 @@ class Solutions:
         from dslab.authoring.course import read_course
         from dslab.authoring.folders import notebook_name
         from dslab.authoring.source import read_source
-        from dslab.authoring.worked import SUFFIX, worked_place
+        from dslab.authoring.worked import worked_place
 
         course = read_course(root / "notebooks")
         sources = {notebook_name(path): path for path in course.sources + course.omitted}

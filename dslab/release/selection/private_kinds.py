@@ -23,6 +23,7 @@ _JSON_KEYS = {  # the first of each is a key of the outermost object
     "format dslab-marks": MARKS,
     "student mark work": MARKS,
     "downloaded cells is_typed pending": MARKS,
+    "passed_checks exercise code helpers": "the answers that somebody has checked",
 }
 _HEADINGS = {  # as words, so that a table is still known after a spreadsheet has saved it
     b"student code part a right answer": EXAM,

@@ -70,12 +70,13 @@ class Cards:
             listed = f'<details class="dc-parts"><summary>Exercises by part</summary>{listed}</details>'
         return Card(card("Your progress", top + listed), f"{head}. {sentence}")
 
-    def right(self, exercise: Exercise, tried: str, judged: str = "", closes: bool = True) -> str:
+    def right(self, exercise: Exercise, tried: str, judged: str = "", closes: bool = True, offer: str = "") -> str:
         """The card below a check that has passed.
 
         Args:
             tried, judged: what the check says about the answer, and the answer's code.
             closes: False if a later check's card will speak for the whole exercise.
+            offer: HTML that appears only once the whole exercise is right.
         """
         passed = self.record.passes(exercise)
         if not all(passed):
@@ -91,7 +92,8 @@ class Cards:
                         else "This part continues below.")
         rest = (segments([self.record.is_right(one) for one in self.exercises])
                 + f"<span>{self.done} of {len(self.exercises)}</span> "
-                + f'<span class="dc-words">{escape(sentence)}</span>{button("Go on", self._after(exercise) or link)}')
+                + f'<span class="dc-words">{escape(sentence)}</span>{offer}'
+                + button("Go on", self._after(exercise) or link))
         return right_card(f"Right. {exercise.learned}", tried, rest, judged)
 
     def _review_link(self) -> str:

@@ -238,6 +238,17 @@ class Workspace:
         cells = _in_order(needed)
         return Answer(own, cells, find_modules(cells, self._read), ran[ran.index(own) + 1:], saved)
 
+    def support_of(self, notebook: Notebook, exercise: Exercise,
+                   screen: dict[str, str]) -> tuple[dict[str, str], dict[str, str]]:
+        """Returns the student's other cells that an answer uses, by their ids, and its modules, by their paths."""
+        answer = self.answer(notebook, exercise)
+        if answer is None:
+            return {}, {}
+        cells = [CodeCell(code, name) for name, code in screen.items()] or answer.saved
+        used = {code.strip() for code in answer.cells} - {answer.cell.code.strip()}
+        helpers = {cell.id: cell.code for cell in cells if cell.code.strip() in used and not cell.exercise}
+        return helpers, answer.modules.files
+
     def _defines(self, code: str, names: Sequence[str], earlier: CodeCell | None = None) -> bool:
         """Whether a cell gives one of the names a new meaning."""
         if "yours_or(" in code or (earlier and written_file(code)):

@@ -18,6 +18,7 @@ from dslab.sim import DslabError
 
 from ..notebook.shell import notebook_shell
 from .answers import last_run, normalized, saved_answer
+from .kept_answers import read_kept
 
 Groups = dict[str, list[str]]  # the texts of cells, by a heading
 _HOW = (
@@ -28,16 +29,19 @@ _HOW = (
 _BOX = "user-select: all; -webkit-user-select: all; white-space: pre-wrap; border: 1px solid; padding: 8px; margin: 8px"
 
 
-def restore(name: str = "") -> None:
+def restore(name: str = "", *, passed: bool = False) -> None:
     """Shows code cells as the course gave them, so that you can copy them. It changes nothing in your notebook.
 
     Args:
         name: of an exercise, such as "start-echo", or of a notebook, such as "02-consensus".
+        passed: shows your last answer that passed this exercise's checks instead.
 
     Raises:
-        DslabError: the course has nothing of this name, or lacks its file of cells.
+        DslabError: the course has nothing of this name or lacks its file of cells, or no answer has passed.
     """
-    groups = _groups_named(PureWindowsPath(str(name).strip()).name.removesuffix(".ipynb"))
+    name = PureWindowsPath(str(name).strip()).name.removesuffix(".ipynb")
+    folder = course_folder(Path(getattr(notebook_shell(), "starting_dir", None) or Path.cwd()))
+    groups = _kept_groups(name, folder) if passed else _groups_named(name, folder)
     text, html = _HOW, f"<p>{escape(_HOW)}</p>"
     for number, (heading, sources) in enumerate(groups.items()):
         text += "\n\n".join(["", f"{heading}:", *sources])
@@ -49,8 +53,17 @@ def restore(name: str = "") -> None:
         display({"text/plain": text, "text/html": html}, raw=True)
 
 
-def _groups_named(name: str) -> Groups:
-    folder = course_folder(Path(getattr(notebook_shell(), "starting_dir", None) or Path.cwd()))
+def _kept_groups(name: str, folder: Path) -> Groups:
+    kept = read_kept(folder, name)
+    if kept is None:
+        raise DslabError(f"no passing answer to {name!r} is kept in {folder}: use the name shown in the answer cell")
+    groups = {"Your last passing answer": [kept.code]}
+    if kept.helpers:
+        groups["Your other cells that it used"] = list(kept.helpers.values())
+    return groups | {f"Your file {path}": [text] for path, text in kept.files.items()}
+
+
+def _groups_named(name: str, folder: Path) -> Groups:
     course, cells = read_outline(folder), read_data(folder, CELLS)
     if not course or any(notebook.name not in cells for notebook in course):
         raise DslabError(

@@ -12,7 +12,9 @@ import re
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from datetime import date
+from functools import cached_property
 from pathlib import Path
 from traceback import walk_stack
 from types import TracebackType
@@ -48,6 +50,8 @@ from .answers import (
 )
 from .cards import Cards
 from .files import Workspace, with_files
+from .kept_answers import KeptAnswer, keep, read_kept
+from .offers import NO_OFFER, Offer, offer_kept_answer, offer_model_answer
 from .record import Record
 from .verdicts import advice_card, duplicate_card, failure_card, open_card, right_card
 
@@ -196,6 +200,26 @@ class _Check:
             raise NotJudged(f"{self.name}: `{name}` is still needed, but the cell that it came from no longer defines "
                             f"it. Run a cell that defines `{name}` and check again.") from None
 
+    @cached_property
+    def model_offer(self) -> Offer:
+        """The offer of the model answer, which the card shows after a pass or inside its last hint."""
+        if not self.id or is_model_answer(self.code):
+            return NO_OFFER
+        return offer_model_answer(self.folder, self.name)
+
+    def _whole_answer(self) -> KeptAnswer:
+        if _workspace and self.notebook and self.exercise:
+            helpers, files = _workspace.support_of(self.notebook, self.exercise, self.screen)
+            return KeptAnswer(self.name, self.code, helpers, files)
+        return KeptAnswer(self.name, self.code, {}, {})
+
+    def _kept_offer(self) -> Offer:
+        kept = read_kept(self.folder, self.name)
+        if not (kept and self.exercise) or is_model_answer(self.code):
+            return NO_OFFER
+        is_lost = not self.tick and not kept.has_same_code(self._whole_answer())
+        return offer_kept_answer(kept, len(self.exercise.checks), is_lost)
+
     def passed(self, tried: str) -> str:
         """Notes it, and gives the card."""
         if not (self.exercise and self.id) or is_model_answer(self.code):
@@ -207,9 +231,14 @@ class _Check:
             record.add(self.id, date.today(), record.present(self.name))
         except OSError as error:
             tried += f" The tick could not be saved in {self.folder} ({error.strerror}), but the check has passed."
+        if self.code:
+            passes = record.passes(self.exercise)
+            with suppress(OSError):     # the card already says if the folder cannot be written
+                keep(self.folder, replace(self._whole_answer(), passed_checks=sum(passes)), len(passes))
         record.export(self.course)
         closes = not was_right or self.id == list(self.exercise.checks)[-1]
-        return Cards(self.course, record, self.notebook).right(self.exercise, tried, self.code, closes)
+        cards = Cards(self.course, record, self.notebook)
+        return cards.right(self.exercise, tried, self.code, closes, self.model_offer.html)
 
     def failed(self, failure: CheckFailed) -> str:
         """Notes it, and gives the card."""
@@ -218,14 +247,16 @@ class _Check:
             with suppress(OSError):
                 record.add(self.id, date.today(), record.present(self.name), failed=True)
             record.export(self.course)
-        return failure_card(failure, self.hints, self.code)
+        return failure_card(failure, self.hints, self.code, self.model_offer.html)
 
     def show(self, text: str, html: str) -> None:
         """The course's extension marks the card when the answer is no longer the `judged` one."""
         about = {"verdict": self.name, "judged": self.code} | ({"tick": self.tick} if self.tick else {})
         if self.note and self.note not in text:
             text, html = f"{text}\n{self.note}", duplicate_card(self.note) + html
-        display({"text/plain": text, "text/html": html}, metadata={"dslab": about}, raw=True)
+        kept_offer = self._kept_offer()
+        about |= self.model_offer.metadata | kept_offer.metadata
+        display({"text/plain": text, "text/html": html + kept_offer.html}, metadata={"dslab": about}, raw=True)
         _update_cards()
 
 
@@ -348,7 +379,8 @@ def show_outcome(name: str, text: str) -> None:
         check.show(f"{head}\n{check.note}", open_card(head, check.note))
     elif unanswered:
         advice = re.sub("(run its cell, )?and then run this cell again", "and then check again", unanswered[2])
-        check.show(text, open_card(unanswered[1], " ".join(advice.split()), check.hints))
+        advice = " ".join(advice.split())
+        check.show(text, open_card(unanswered[1], advice, check.hints, offer=check.model_offer.html))
 
 
 def _explain(error: BaseException, request: dict[str, Any], trace: TracebackType | None) -> str:

@@ -37,10 +37,10 @@ def step_card(head: str, tried: str, judged: str = "") -> str:
                    f'<span class="dc-quiet">{with_code(tried)}</span></div></div>{_judged(judged)}')
 
 
-def open_card(head: str, advice: str, hints: Sequence[str] = (), stops: bool = False) -> str:
-    """For a check that has judged nothing; `stops` says that an exception follows."""
+def open_card(head: str, advice: str, hints: Sequence[str] = (), stops: bool = False, offer: str = "") -> str:
+    """For a check that has judged nothing; `stops` says that an exception follows, and `offer` follows the hints."""
     return _result(f'<div class="dc-line{" dc-stops" * stops}">{_DASH}{words(head, advice)}</div>'
-                   + _hints(hints, ("a", "another")))
+                   + _hints(hints, ("a", "another"), offer))
 
 
 def stopped_card(head: str, advice: str) -> str:
@@ -48,15 +48,19 @@ def stopped_card(head: str, advice: str) -> str:
     return card("Advice", f'<div class="dc-line dc-stops">{_DASH}{words(head, advice)}</div>')
 
 
-def failure_card(failed: CheckFailed, hints: Sequence[str] = (), judged: str = "") -> str:
-    """Returns the card of a failed check: the finding, the student's lines, the facts, and then all that is folded."""
+def failure_card(failed: CheckFailed, hints: Sequence[str] = (), judged: str = "", offer: str = "") -> str:
+    """Returns the card of a failed check: the finding, the student's lines, the facts, and then all that is folded.
+
+    Args:
+        offer: HTML that appears once the student has opened the last hint.
+    """
     hints = [failed.question, *hints] if failed.question else hints
     if not failed.has_opening:
-        return wrong_card(failed.report(), hints, judged, lead=f"{failed.name}: ")
+        return wrong_card(failed.report(), hints, judged, lead=f"{failed.name}: ", offer=offer)
     report = "".join(map(_facts, _blocks(failed.report().removeprefix(f"{failed.name}: "))))
     return _result(_wrong_head(failed.observed) + (_quotations(failed.pointer) if failed.pointer else "")
                    + _facts([line for line in feedback_lines(*failed.facts()) if line])
-                   + _hints(hints, ("a", "another")) + _fold("Show the full report", report) + _judged(judged))
+                   + _hints(hints, ("a", "another"), offer) + _fold("Show the full report", report) + _judged(judged))
 
 
 def _wrong_head(story: str) -> str:
@@ -78,7 +82,7 @@ def _quotations(pointer: Pointer) -> str:
             f'<div class="dc-facts dc-reason"><div>{with_code(pointer.reason)}</div></div>')
 
 
-def wrong_card(text: str, hints: Sequence[str] = (), judged: str = "", lead: str = "") -> str:
+def wrong_card(text: str, hints: Sequence[str] = (), judged: str = "", lead: str = "", offer: str = "") -> str:
     """The text of a failure, as `check/exercises/feedback.py` lays it out; a `lead` before its story is left out."""
     first, *blocks = _blocks(question_first(text))
     facts, asked, folded = [_facts(first[1:])], False, ""
@@ -91,7 +95,7 @@ def wrong_card(text: str, hints: Sequence[str] = (), judged: str = "", lead: str
         else:
             facts.append(_facts(block))
     return _result(_wrong_head(first[0].removeprefix(lead)) + "".join(facts)
-                   + _hints(hints, _ORDINALS if asked else ("a", "another")) + folded + _judged(judged))
+                   + _hints(hints, _ORDINALS if asked else ("a", "another"), offer) + folded + _judged(judged))
 
 
 def advice_card(text: str, name: str, head: str = ADVICE) -> str:
@@ -160,11 +164,11 @@ def _facts(lines: list[str]) -> str:
     return f'<div class="dc-facts">{"".join(cells)}</div>' if cells else ""
 
 
-def _hints(hints: Sequence[str], articles: Sequence[str]) -> str:
-    """Each hint's fold lies inside the one before it."""
+def _hints(hints: Sequence[str], articles: Sequence[str], offer: str) -> str:
+    """Each hint's fold lies inside the one before it, and the `offer` inside the last."""
     if not hints:
-        return ""
-    later = _hints(hints[1:], articles[1:] or ("another",))
+        return offer
+    later = _hints(hints[1:], articles[1:] or ("another",), offer)
     return _fold(f"Show {articles[0]} hint", f"<p>{with_code(hints[0])}</p>{later}")
 
 

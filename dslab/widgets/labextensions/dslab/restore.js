@@ -18,7 +18,7 @@ const STYLE = `
 @media print { .dslab-line.dslab-restore { display: none; } }`;
 
 /** The raw cell that keeps a text. It has no marker line, by which the grader would take it for the answer. */
-function keptCell(text, original) {
+export function keptCell(text, original) {
   const marker = original.source.split("\n").find((line) => MARKER.test(line));
   const lines = text.split("\n").filter((line) => line !== marker).map((line) => (MARKER.test(line) ? line.replace("exercise:", "exercise") : line));
   // Without a type, an export would read the text as HTML or LaTeX.
@@ -34,7 +34,7 @@ function keptText(kept, original) {
 }
 
 /** Changes the cells in one step that Z undoes, and selects the cell with this id. */
-async function edit({ content, model: { sharedModel } }, id, change) {
+export async function edit({ content, model: { sharedModel } }, id, change) {
   content.mode = "command";
   sharedModel.undoManager.stopCapturing();
   sharedModel.transact(() => change(sharedModel));
