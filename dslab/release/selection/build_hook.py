@@ -18,6 +18,7 @@ class SelectionHook(BuildHookInterface):
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         """Fill in hatchling's tables of files. An editable install gives nothing out, so nothing is searched."""
+        self._scratch = tempfile.TemporaryDirectory()
         sys.path.insert(0, self.root)
         try:
             if version == "editable":
@@ -25,10 +26,11 @@ class SelectionHook(BuildHookInterface):
                 self._add_link(build_data)
                 return
             names = self._selected(Path(self.root))
+            stand_ins = self._unused_review()
         finally:
             sys.path.remove(self.root)
         for name in names:
-            path = str(Path(self.root, name))
+            path = str(stand_ins.get(name, Path(self.root, name)))
             if self.target_name == "sdist":
                 build_data["force_include"][path] = name
             elif "/" in name and path not in self.build_config.force_include:
@@ -37,15 +39,22 @@ class SelectionHook(BuildHookInterface):
                     build_data["shared_data"][path] = _SHARED + name.removeprefix(_EXTENSIONS)
 
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
-        """Remove the temporary file of the link."""
-        if version == "editable":
-            self._scratch.cleanup()
+        """Remove the temporary files."""
+        self._scratch.cleanup()
+
+    def _unused_review(self) -> dict[str, Path]:
+        """Write the notebook Review anew, because the one in the folder may hold the outputs of a sitting."""
+        from dslab.common.review_notebook import review_notebook
+        from dslab.release.selection.decision import REVIEW
+
+        file = Path(self._scratch.name, Path(REVIEW).name)
+        file.write_bytes(review_notebook().encode())
+        return {REVIEW: file}
 
     def _add_link(self, build_data: dict[str, Any]) -> None:
         """Add our own `.pth` file. That of hatchling is UTF-8, which Python on Windows may misread."""
         from dslab.commands.setup.link import LINK_NAME, link_content
 
-        self._scratch = tempfile.TemporaryDirectory()
         link = Path(self._scratch.name, LINK_NAME)
         link.write_bytes(link_content(Path(self.root)))
         build_data["force_include"][str(link)] = LINK_NAME
@@ -53,12 +62,12 @@ class SelectionHook(BuildHookInterface):
     def _selected(self, root: Path) -> list[str]:
         from dslab.release.files import RELEASED, SOURCES, names_below, read
         from dslab.release.given import file_hash, from_json
-        from dslab.release.selection.decision import select
+        from dslab.release.selection.decision import REVIEW, select
 
         selection = select(root, ("dslab", "notebooks", "README.md", "requirements.txt"))
         ignored = set(filter(self.build_config.path_is_excluded, selection.files.keys() - selection.public))
         selection.held |= dict.fromkeys(ignored, ".gitignore or pyproject.toml excludes it")
-        cleaned = {name for name, data in selection.files.items() if data != read(root / name)}
+        cleaned = {name for name, data in selection.files.items() if data != read(root / name)} - {REVIEW}
         selection.held |= dict.fromkeys(cleaned, "it contains your first answers, which only `release` can remove")
         ignored |= cleaned
         selection.own = [name for name in selection.own if name not in ignored]

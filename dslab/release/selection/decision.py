@@ -34,7 +34,7 @@ from dslab.release.selection.secret_text import Secrets, secrets_in
 from dslab.release.selection.unpacking import members_of
 
 PUBLIC = f"notebooks/{COURSE_LIST}"
-_REVIEW = f"notebooks/{REVIEW_NOTEBOOK}"
+REVIEW = f"notebooks/{REVIEW_NOTEBOOK}"
 NOT_LISTED = "not listed"
 PACKAGE_LIST = Path(__file__).with_name("package_files.txt")  # what dslab ships; all else there is a lecturer's
 _SEE = 'see "What students get" in dslab/docs/giving-out.md'
@@ -188,7 +188,7 @@ class _Selector:
                     self.collect(inner, entry)
         elif path.is_file() and is_hidden(name):
             self.hidden[_digest(path.read_bytes())] = name
-        elif path.is_file() and name == _REVIEW:  # the lecturer's copy may hold the outputs of a sitting
+        elif path.is_file() and name == REVIEW:  # the lecturer's copy may hold the outputs of a sitting
             self.candidates[name] = review_notebook().encode()
         elif path.is_file() and (is_wanted or self._is_built(name, path)):
             self.candidates[name] = path.read_bytes()
@@ -233,7 +233,7 @@ class _Selector:
         """Judge all that was collected. The package's code comes first, since a handout may quote it."""
         selection, secrets = self.selection, self.selection.secrets
         for name, data in sorted(self.candidates.items(), key=lambda file: not _is_module(*file)):
-            if _EXAMPLES.fullmatch(name) or name == _REVIEW:
+            if _EXAMPLES.fullmatch(name) or name == REVIEW:
                 continue
             if self._is_built(name, self.notebooks / name.removeprefix("notebooks/")) or COURSE_FILES.fullmatch(name):
                 self._check_course_file(name, data)
