@@ -76,7 +76,21 @@ def with_questions(source: Source) -> Source:
             cells.append(replace(cell, text=f"{heading} ({count(inside, 'question')} inside){newline}{rest}"))
         else:
             cells.append(cell)
-    return _with_practice(replace(source, cells=tuple(cells)))
+    return _with_closing_last(_with_practice(replace(source, cells=tuple(cells))))
+
+
+def _with_closing_last(source: Source) -> Source:
+    """Move the cells tagged "closing" to the end. The source has them in its opening, where they belong to no part.
+
+    A student who skips the electives at the end would never see them, so the last required part gets a copy.
+    """
+    closing = [cell for cell in source.cells if "closing" in cell.tags]
+    cells = [cell for cell in source.cells if "closing" not in cell.tags]
+    required = [place for place, cell in enumerate(cells) if not cell.elective]
+    if required and cells[-1].elective:
+        after_required = required[-1] + 1
+        cells[after_required:after_required] = [replace(cell, name=f"{cell.name}-early") for cell in closing]
+    return replace(source, cells=(*cells, *closing))
 
 
 def _with_practice(source: Source) -> Source:

@@ -23,7 +23,7 @@ from dslab.grading.reading.written_pages import rubric_in
 from dslab.view.glossary import DEFINED, LINK
 
 FLOW_TAGS = ("why", "predict", "play", "explain", "exercise", "check", "experiment", "reflect", "notes", "problem",
-             "reading", "written", "algorithm")
+             "reading", "written", "algorithm", "closing")
 BUILD_TAGS = ("solution", "mutant", "hidden", "hints", "key", OFF)
 KEYS = ("name", "tags", "points", "property", "catalogue", "title", "service", "learned", "number", "program", "done",
         "targets", "needs", "needs_any", "code", "moved_to", "fold", "recalls")

@@ -22,7 +22,9 @@ CODE = "CODE"  # stands for a piece of code in a sentence, where it counts as on
 NO_LESSONS = ("00-start-here", "08-design-project", "09-midterm", "10-final", "playground")
 _MARKED_BUILDS = ("whole-raft", "whole-quorum")  # each is one task of many hours
 _LONGER_EXERCISES = {"build-raft": 90, "your-store": 45}  # minutes
-_WARM_UPS = ("raft-majority", "vector-clock")  # each prepares the main exercise of its part
+# Each of these prepares the main exercise of its part.
+_WARM_UPS = ("raft-majority", "vector-clock", "bank-property", "follower-property", "handover-property",
+             "address-property")
 
 _MARKDOWN = MarkdownIt().enable("table")
 _END = re.compile(r"""(?:(?<=[.?!])|(?<=[.?!]["”’)*]))(?<!e\.g\.)(?<!i\.e\.)(?<! al\.)\s+""")
