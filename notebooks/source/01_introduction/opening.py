@@ -10,3 +10,10 @@
 from dslab import progress
 
 progress("01-introduction")
+
+# %% [markdown] name="introduction-hunt" tags=["closing"] needs=["workshops/bug-hunts"]
+# ### Optional: hunt a bug
+#
+# A bank checks every withdrawal, and still pays out more than it holds. Find out why, and repair the protocol, in
+# [The bank that paid too much](workshops/bug-hunts.ipynb#bank). The hunt takes about 20 minutes
+# and earns no marks.

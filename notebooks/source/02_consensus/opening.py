@@ -11,3 +11,10 @@
 from dslab import progress
 
 progress("02-consensus")
+
+# %% [markdown] name="consensus-hunt" tags=["closing"] needs=["workshops/bug-hunts"]
+# ### Optional: hunt a bug
+#
+# Two servers apply the same log, and still end up with different data. Find out why, and repair the protocol, in
+# [The follower that fell out of step](workshops/bug-hunts.ipynb#follower). The hunt takes about 20 minutes
+# and earns no marks.

@@ -11,3 +11,10 @@
 from dslab import progress
 
 progress("03-storage")
+
+# %% [markdown] name="storage-hunt" tags=["closing"] needs=["workshops/bug-hunts"]
+# ### Optional: hunt a bug
+#
+# A store adds a server, and a stored value disappears. Find out why, and repair the protocol, in
+# [The key that went missing](workshops/bug-hunts.ipynb#handover). The hunt takes about 20 minutes
+# and earns no marks.

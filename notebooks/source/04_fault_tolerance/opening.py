@@ -10,3 +10,10 @@
 from dslab import progress
 
 progress("04-fault-tolerance")
+
+# %% [markdown] name="fault-hunt" tags=["closing"] needs=["workshops/bug-hunts"]
+# ### Optional: hunt a bug
+#
+# Two careful programs update a DNS entry, and leave it empty. Find out why, and repair the protocol, in
+# [The name without an address](workshops/bug-hunts.ipynb#address). The hunt takes about 20 minutes
+# and earns no marks.

@@ -6,8 +6,8 @@
 # this takes half an hour. The same steps work for a protocol of your own, so read this guide before you start a design
 # project.
 #
-# You need to be familiar with Python classes. It helps to have read [part 3.1](../03-storage.ipynb#histories), but you
-# can start without it.
+# You need to be familiar with Python classes, and to have read [part 1.2](../01-introduction.ipynb#lost-requests).
+# For more practice afterwards, try the [bug hunts](bug-hunts.ipynb).
 #
 # The cells that start real processes require Linux or macOS. On Windows, run the course in WSL, the Windows Subsystem
 # for Linux.
@@ -128,8 +128,8 @@ dslab_servers = Store, Cache  # for the exercise's check
 # %% [markdown] name="cache-properties-task" tags=["explain"]
 # ### 2. Say what must hold
 #
-# A *safety property* must hold after every event. You write it as a function that sees all servers and either returns
-# `None` or says what is wrong.
+# A *safety* property says that something bad never happens, so it must hold after every event. You write it as a
+# function that sees all servers and either returns `None` or says what is wrong.
 #
 # Our second property concerns the *history*: what clients asked, what they were told, and when. A history is
 # *linearizable* if each operation appears to take effect at a single moment between its request and its reply.
@@ -391,8 +391,8 @@ print(sampled.text)  # if it has found a run, sampled.lab() opens it
 # %% [markdown] name="cache-live-task" tags=["play"]
 # ### 7. Run real processes and check their history
 #
-# The same classes now run as four processes, using TCP connections and files. We kill the cache halfway through and
-# restart it. `check_history` then checks what the clients saw, and the chart displays it.
+# The same classes now run as four *processes*, separate programs that use real TCP connections and files. We kill the
+# cache halfway through and restart it. `check_history` then checks what the clients saw, and the chart displays it.
 #
 # This checks only a single run. Even the buggy cache passes, because the store sends its messages to the cache over one
 # TCP connection, which keeps them in order. With several connections, the bug could return.
@@ -416,7 +416,8 @@ HistoryChart(recorded, initial="0", title="What the clients saw")
 # %% [markdown] name="cache-reading" tags=["reading"]
 # ### Continue with your own protocol
 #
-# 1. Copy the `dslab` imports into a new notebook. Write your assumptions, messages, servers and properties.
+# 1. In JupyterLab, choose *File → New Launcher* and then *New protocol*, which creates a short notebook that already
+#    runs. Replace its assumptions, messages, servers and properties with yours.
 # 2. For five identical servers, write `System(Server, nodes=5)`. Each of them can call `self.broadcast(m)`.
 # 3. For a timer, call `self.set_timer("ping", after=100)` and write `on_ping_timeout(self)`. Unless you give `explore`
 #    a bound for `timeouts`, no timer expires, not even a client's.
