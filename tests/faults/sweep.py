@@ -34,7 +34,7 @@ WATCHED_MS = 1_500      # after the last gesture
 ORACLES = [import_module(f"{__package__}.{file.stem}") for file in sorted(Path(__file__).parent.glob("*_claims.py"))]
 WEAK = {name for oracle in ORACLES for name in getattr(oracle, "WEAK", ())}
 # These are told by the values that the student chooses to show.
-OWN_DESIGNS = ("your_own_protocol/", "08_design_project/", "whole_quorum/", "debugging/")
+OWN_DESIGNS = ("your_own_protocol/", "08_design_project/", "whole_quorum/", "debugging/", "bug_hunts/")
 RAW = re.compile(r"\((?:request|operation|exchange) \S+\)|"
                  r"changes nothing that is shown|\bNow informed\b|['\"]@['\"]| object at 0x")
 EXPLAINED = re.compile("The code may assume|The job is lost")     # errors after a fault that the exercise rules out
