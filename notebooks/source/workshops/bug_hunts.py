@@ -83,7 +83,7 @@ dslab_bank = Hunt(flexcoin, bank, Ledger)  # for the checks
 #
 # Make your prediction, then press play.
 
-# %% name="bank-predict" tags=["predict"]
+# %% name="bank-predict" tags=["predict"] fold=true
 Lab(bank(Ledger), schedule=[withdraw(0, 1, 60), withdraw(150, 2, 60), withdraw(280, 2, 40)], until=450,
     predict=Prediction(**flexcoin.QUESTION), title="Three withdrawals")
 
@@ -298,7 +298,7 @@ dslab_followers = Hunt(etcd, cluster, Follower)  # for the checks
 #
 # Make your prediction, then press play.
 
-# %% name="follower-predict" tags=["predict"]
+# %% name="follower-predict" tags=["predict"] fold=true
 Lab(cluster(Follower), schedule=[at(300, "crash", node="n1"), at(400, "restart", node="n1")], until=500,
     predict=Prediction(**etcd.QUESTION), title="A follower restarts")
 
@@ -518,7 +518,7 @@ dslab_store = Hunt(monzo, store, New)  # for the checks
 #
 # Make your prediction, then press play.
 
-# %% name="handover-predict" tags=["predict"]
+# %% name="handover-predict" tags=["predict"] fold=true
 Lab(store(New), schedule=[at(0, "request", command="y=1"), at(200, "request", command="y")], until=300,
     predict=Prediction(**monzo.QUESTION), title="A key moves")
 
@@ -737,7 +737,7 @@ dslab_directory = Hunt(amazon, directory, Dns)  # for the checks
 #
 # Make your prediction, then press play.
 
-# %% name="address-predict" tags=["predict"]
+# %% name="address-predict" tags=["predict"] fold=true
 Lab(directory(Dns), until=1_100, predict=Prediction(**amazon.QUESTION), title="Five plans")
 
 # %% [markdown] name="address-property-statement" tags=["exercise"]
