@@ -75,6 +75,21 @@ def test_every_server_finds_the_owner_of_every_key_by_halving_the_way(nodes):
         assert max(hops) <= chord.steps.BITS
 
 
+@pytest.mark.parametrize("command", ["#42737", "missing", "stored=1"])
+def test_a_path_contains_only_hops(command):
+    """A read of a missing key also tries the replicas."""
+    trace = simulate(chord.cluster(16, period=None), seed=1, schedule=[asks(1, command, "n1")], until=400)
+    asked = [m.target for m in trace.messages if m.type == "FindSuccessor"]
+    assert last(trace)["n1"]["lookups"]["1"]["path"] == ["n1", *asked]
+
+
+@pytest.mark.parametrize(("options", "kept"), [({}, 50), ({"lookups_kept": 3}, 3)])
+def test_a_server_keeps_a_whole_batch_of_lookups(options, kept):
+    schedule = [asks(1, f"#{1000 * key}", "n1") for key in range(50)]
+    trace = simulate(chord.cluster(8, period=None, **options), seed=1, schedule=schedule, until=10_000)
+    assert [lookup["state"] for lookup in last(trace)["n1"]["lookups"].values()] == ["found"] * kept
+
+
 def test_the_lookup_of_figure_4_takes_the_hops_of_figure_4():
     """N8 looks for K54 in the ring of the paper of 2001: by N42 and N51 to N56."""
     trace = simulate(chord.steps.routed(10), seed=1, schedule=chord.steps.FAR.schedule, until=700)

@@ -12,7 +12,6 @@ from ..identifiers import between, owned, way  # noqa: F401
 from .ring import Ring
 
 PATIENCE = 100          # ms; an answer that is overdue for the second time will not come
-SHOWN = 3               # lookups that a server shows
 TRIES = 12              # servers that may be silent before a lookup is given up
 
 
@@ -47,6 +46,8 @@ class AskNext:
 class Router(Ring):
     """A server of the ring that can look up keys."""
 
+    lookups_kept = 100    # a limit, because a trace records all of `lookups` again whenever one of them changes
+
     def reset(self):
         super().reset()
         self.numbers = 0                                 # of the newest lookup
@@ -73,7 +74,7 @@ class Router(Ring):
         """
         self.numbers += 1
         self.searches[self.numbers] = {"key": key, "path": [self.id], "asking": [], "owner": None, "state": "going",
-                                       "task": task, "avoid": list(avoid), "overdue": False}
+                                       "task": task, "avoid": list(avoid), "overdue": False, "replica_reads": []}
         if task == ["join"]:
             self.ask(self.numbers, self.contact)         # by itself it knows nobody
         else:
@@ -115,13 +116,15 @@ class Router(Ring):
         if self.answered(sender, m.number):
             self.proceed(m.number, False, m.node)
 
-    def answered(self, sender, number):
-        """Whether an answer is one that this server waits for."""
+    def answered(self, sender, number, *, is_read=False):
+        """Whether an answer is one that this server waits for. `is_read` says that it returns a key's value."""
         search = self.searches.get(number)
         if search is None or search["asking"] != [sender]:
             return False
         search["asking"] = []
         if sender != search["owner"]:
+            if is_read:                                  # not a hop, but `give_up_on` may come back to this replica
+                search["replica_reads"].append(len(search["path"]))
             search["path"] = [*search["path"], sender]
         return True
 
@@ -146,6 +149,7 @@ class Router(Ring):
             self.proceed(number, *self.find_closer(search["key"], search["avoid"]))
         else:
             *search["path"], before = search["path"]
+            search["replica_reads"] = [index for index in search["replica_reads"] if index < len(search["path"])]
             self.ask(number, before)
 
     def owner_found(self, number, task, owner):
@@ -166,10 +170,13 @@ class Router(Ring):
     def show(self, number):
         """Copies the progress of the lookup with this `number` to `self.lookups`, so that a lab can display it.
 
-        Lookups that only serve to repair a finger are left out.
+        Lookups that only serve to repair a finger are left out. The path that is shown contains only the hops towards
+        the owner, and not the replicas that were read afterwards.
         """
         search = self.searches[number]
         if search["task"][0] != "finger":                # repairs would crowd out what somebody asked for
-            shown = {**self.lookups, str(number): {name: search[name] for name in
-                                                   ("key", "path", "asking", "owner", "state")}}
-            self.lookups = dict(list(shown.items())[-SHOWN:])
+            progress = {name: search[name] for name in ("key", "path", "asking", "owner", "state")}
+            reads = search["replica_reads"]
+            progress["path"] = [name for index, name in enumerate(search["path"]) if index not in reads]
+            shown = {**self.lookups, str(number): progress}
+            self.lookups = dict(list(shown.items())[-self.lookups_kept:])

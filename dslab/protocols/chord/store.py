@@ -123,7 +123,7 @@ class Storage(Router):
             self.send(sender, Fetched(m.number, self.store.get(m.name), self.successors[:self.copies]))
 
     def on_fetched(self, sender, m):
-        if not self.answered(sender, m.number):
+        if not self.answered(sender, m.number, is_read=True):
             return
         search = self.searches[m.number]
         untried = [name for name in m.successors if name not in search["avoid"] and name != sender]
