@@ -27,6 +27,14 @@ class WithoutAfter(Node):
     def on_start(self):
         self.set_timer("tick", 100)
 
+    def on_tick_timeout(self):
+        self.expired_at = self.now
+
+
+class WithoutBetween(WithoutAfter):
+    def on_start(self):
+        self.set_timer("tick", 150, 300)
+
 
 def run(*schedule, until=100):
     return simulate(raft.cluster(3), seed=1, schedule=schedule, until=until)
@@ -39,8 +47,8 @@ WARNED = {
 }
 REFUSED = {
     "(self, sender, m)": lambda: simulate(System(WithoutSender, nodes=2), seed=1),
-    "after=100": lambda: simulate(System(WithoutAfter, nodes=1), seed=1),
-    "len(trace) - 1": lambda: run().state_at(-1),
+    "between=(150, 300)": lambda: simulate(System(WithoutBetween, nodes=1), seed=1),
+    "not a time": lambda: run().state_at(100),
     "Operation(": lambda: check_history([{"process": "a", "do": "write"}]),
     "as the consistency": lambda: check_history([WRITE], "sequential"),
     "linearizable()": lambda: linearizable(World(["n1"], [])),
@@ -62,6 +70,11 @@ def test_a_slip_that_cannot_run_names_what_to_write(advice):
     with pytest.raises((DslabError, IndexError, OSError)) as caught:
         REFUSED[advice]()
     assert advice in str(caught.value)
+
+
+def test_a_timer_takes_its_duration_without_a_keyword():
+    trace = simulate(System(WithoutAfter, nodes=1), seed=1, until=200)
+    assert trace.state_at(-1)["n1"]["expired_at"] == 100
 
 
 def test_a_case_may_be_cut_short(recwarn):

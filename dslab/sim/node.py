@@ -160,13 +160,13 @@ class Node:
         for peer in self.peers:
             self.send(peer, m)
 
-    def set_timer(self, name: Timer, *, after: float | None = None, between: tuple[float, float] | None = None) -> None:
+    def set_timer(self, name: Timer, after: float | None = None, *, between: tuple[float, float] | None = None) -> None:
         """Starts or restarts a timer, which calls `on_<name>_timeout` once when it expires.
 
         Args:
             name: the timer's name, such as "beat". A tuple such as `("retry", peer)` gives each peer its own timer,
                 which calls `on_retry_timeout(self, peer)`.
-            after: the duration in ms on this node's own clock, at least 0.
+            after: the duration in ms on this node's own clock, at least 0, as in `set_timer("beat", 100)`.
             between: a pair (lowest, highest) in ms, from which the duration is drawn uniformly. Labs show both ends.
 
         Raises:
@@ -271,7 +271,7 @@ def remedy_for(error: BaseException) -> str | None:
 
 def _usual_call(error: str) -> str | None:
     if "set_timer() takes" in error:
-        return 'Pass the duration by keyword, as in self.set_timer("tick", after=100)'
+        return 'Pass one duration, as in self.set_timer("tick", 100), or a range, as in between=(150, 300)'
     handler = re.search(r"\b(on_\w+)\(\) takes [12] positional arguments? but 3", error)
     return f"Define a message handler as `def {handler[1]}(self, sender, m)`" if handler else None
 

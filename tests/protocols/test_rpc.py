@@ -156,7 +156,7 @@ def counts_in_the_module(self, sender, m):
     ({"durable": {}, "on_call": counts_in_the_module}, "Your stub: uses different ids"),
     ({"on_call": lambda self, sender, m: uuid.uuid4()}, "How can your stub avoid this"),
     ({"on_start": lambda self: self.missing}, "What did your stub expect"),
-    ({"on_call": lambda self, sender, m: self.set_timer("retry", 300)}, "Pass the duration by keyword"),
+    ({"on_call": lambda self, sender, m: self.set_timer("retry", 300, 400)}, "Pass one duration"),
     ({"on_call": lambda self, sender, m: None}, "Which line of `on_call`"),
     ({"on_call": lambda self, sender, m: self.send("n1", m)}, "sends a Call to n1"),
     ({"on_call": lambda self, sender, m: self.send("n1", Request(m.command, 1))}, "takes the id first"),

@@ -89,5 +89,6 @@ def test_positions_out_of_range_say_how_many_there_are():
     with pytest.raises(IndexError, match=f"out of range for {len(trace)}"):
         trace.events[len(trace)]
     with pytest.raises(IndexError):
-        trace.state_at(-1)
+        trace.state_at(-len(trace) - 1)
+    assert trace.state_at(-1) == trace.state_at(len(trace) - 1) != trace.state_at(-len(trace)) == trace.state_at(0)
     assert trace.events[-1].id == len(trace) - 1 and len(trace.events[2:5]) == 3

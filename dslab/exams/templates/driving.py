@@ -17,7 +17,7 @@ class ByHand(Node):
     def send(self, to: str, m: object) -> None:
         self.mail.append((self.id, to, m))
 
-    def set_timer(self, name: Timer, **when: Any) -> None:
+    def set_timer(self, name: Timer, after: float | None = None, **when: Any) -> None:
         """The question says who times out."""
 
     def cancel_timer(self, name: Timer) -> None:

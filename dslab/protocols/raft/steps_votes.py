@@ -25,8 +25,8 @@ def watched(server: Any) -> type[Node]:
             self.last_vote: list | None = None           # [candidate, its term, own term, could vote, granted]
             self.hasty_vote: list | None = None          # [candidate, term] once it votes and does not wait anew
 
-        def set_timer(self, name: str, **times: Any) -> None:
-            super().set_timer(name, **times)
+        def set_timer(self, name: str, after: float | None = None, **times: Any) -> None:
+            super().set_timer(name, after, **times)
             self._waits_anew = True
 
         def send(self, to: str, m: Any) -> None:
