@@ -230,8 +230,17 @@ def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdi
     why = _as_violation(_asserted(found) if isinstance(found, AssertionError) else found, "the goal does not hold")
     text = why.text.rstrip(".") + ending
     if calm.faulty:
-        text += f" ({calm.faulty_text}; if the system need not survive that, set tolerates={len(calm.faulty) - 1})"
+        text += f" ({_advice_on_faulty(calm)})"
     return Verdict(*words, VIOLATED, event, time_us, why._replace(text=text))
+
+
+def _advice_on_faulty(calm: Calm) -> str:
+    """Says what to do if a goal fails only because some servers stay faulty."""
+    advice = [calm.faulty_text]
+    if calm.down:  # this comes first, because a lower `tolerates` would also hide the bugs that need a crash
+        advice.append('if your goal includes crashed servers, limit it to those with status == "up"')
+    advice.append(f"if the system need not survive that fault, set tolerates={len(calm.faulty) - 1}")
+    return "; ".join(advice)
 
 
 def is_stall(verdict: Verdict) -> bool:

@@ -75,6 +75,7 @@ class Calm:
 
     Attributes:
         from_us: when it begins. Requests count as actions, because they need time too.
+        down: the servers that are down at the end.
         faulty: the servers that are down at the end, or have been traitors.
         obstacle: the fault that has not ended, in words, or None.
         losses: how many messages the network loses in it by chance.
@@ -96,6 +97,7 @@ class Calm:
                 down ^= {node}
             elif kind == "turn_traitor":
                 traitors.add(node)
+        self.down = [server for server in trace.servers if server in down]
         self.faulty = [server for server in trace.servers if server in down or server in traitors]
         self.obstacle = next((LASTING[repair["do"]].format(**repair) for repair in repairs(actions, system)), None)
         if len(self.faulty) > system.tolerates:

@@ -144,3 +144,13 @@ def test_a_repair_may_be_planned_before_its_fault():
         run.plan(at(20, "heal"))
         run.plan(at(10, "cut", source="n1", target="n2"))
         assert check_trace(run.run(9000).trace())[0].status == "held"
+
+
+def test_a_goal_that_waits_for_a_crashed_server_is_pointed_to_its_status():
+    def has_both_pieces(world):
+        return len(world.nodes["n2"].got) == 2
+
+    system = System(Race, 3, after_faults=[has_both_pieces])
+    trace = simulate(system, seed=1, schedule=[at(0.5, "crash", node="n2")], until=20_000)
+    (verdict,) = check_trace(trace)
+    assert verdict.violation.text.index('status == "up"') < verdict.violation.text.index("tolerates=0")
