@@ -8,6 +8,8 @@ import socket
 from pathlib import Path
 from typing import Any
 
+from dslab.commands.manual_server import serve_manual
+
 SOLUTIONS = "source"  # in the folder of the notebooks
 
 # The user's settings that would change the printed address, what it shows, or whether its token is needed.
@@ -56,6 +58,14 @@ class _TellsExtension:
         page.update(dslabSavesOften=True, dslabHidesSources=_has_sources(self.root_dir))
 
 
+class _ServesManual:
+    """Adds the manual even if the package was not installed in a way that enables its server extension."""
+
+    def init_webapp(self) -> None:
+        super().init_webapp()  # type: ignore[misc]
+        serve_manual(self)
+
+
 def _has_sources(folder: str) -> bool:
     return any(Path(folder, SOLUTIONS).glob("[0-9][0-9]_*"))
 
@@ -89,7 +99,7 @@ def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, pag
     from jupyterlab.labapp import LabApp
     from traitlets import default
 
-    class Server(_OwnAddress, _PdfFromPng, _TellsExtension, LabApp.serverapp_class):
+    class Server(_OwnAddress, _PdfFromPng, _TellsExtension, _ServesManual, LabApp.serverapp_class):
         """By itself it lets go of the port it found and binds it again later."""
 
         contents_manager_class = _contents_manager()

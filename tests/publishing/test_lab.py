@@ -3,6 +3,7 @@
 import json
 import re
 import shutil
+from types import SimpleNamespace
 
 import nbformat
 import pytest
@@ -76,6 +77,7 @@ def test_a_lecturers_own_notebook_without_cell_ids_is_published_as_it_is(monkeyp
     pages = {"index.html": b"", "lab/index.html": b""}
     monkeypatch.setattr(packages, "installed", lambda: None)
     monkeypatch.setattr(packages, "python", lambda *_: ({}, {}))
+    monkeypatch.setattr(packages, "selected", lambda: SimpleNamespace(files={}))
     monkeypatch.setattr("dslab.publishing.lab.site._extension", dict)
     monkeypatch.setattr("dslab.publishing.lab.site._built", lambda tools, files, config: files | pages)
     cells = [{"cell_type": "markdown", "metadata": {}, "source": "A tour of Python"}]

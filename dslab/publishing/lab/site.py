@@ -24,6 +24,7 @@ from dslab.publishing.tools import ToolError
 from dslab.release.cells import Notebook, key, parse, to_bytes
 from dslab.release.files import Files, names_below
 from dslab.release.release import refuse_stale
+from dslab.release.selection import manual
 
 FIRST = "00-start-here.ipynb"
 _KERNEL = "@jupyterlite/pyodide-kernel-extension:kernel"
@@ -76,12 +77,15 @@ def site(given: Files, recordings: Recordings, title: str, first: str = FIRST) -
     python, kernel = packages.python(tools, {name: data for name, data in given.items()
                                              if not name.endswith((".ipynb", ".md", "data/cells.json"))})
     editions = {name: stamp_for(notebook)["edition"] for name, notebook in notebooks.items()}
+    manual_files = manual.manual_files(packages.selected().files.get)
     config = {"appName": title, "exposeAppInBrowser": True, "litePluginSettings": {_KERNEL: kernel},
-              "dslabSite": {"first": first, "editions": editions, "pages": recordings.pages}}
+              "dslabSite": {"first": first, "editions": editions, "pages": recordings.pages},
+              manual.SETTING: sorted(manual_files)}
     contents = given | {name: _for_the_browser(notebook) for name, notebook in notebooks.items()}
     files = _built(tools, {**{f"files/{name}": data for name, data in contents.items()}, **_extension()}, config)
     for name in ("index.html", "lab/index.html"):
         files[name] = files[name].replace(b"<head>", b"<head>\n" + _HEAD.read_bytes(), 1)
+    files |= {f"{manual.ADDRESS}/{name}": data for name, data in manual_files.items()}
     return {f"lab/{name}": data for name, data in (files | python | recordings.files).items()}
 
 

@@ -346,5 +346,6 @@ print("The test passes.")
 # %% [markdown] name="stuck-reading" tags=["reading"]
 # ### Reading
 #
-# - The manual page `dslab/docs/debugging.md` also covers exceptions, breakpoints and the limitations of the tools.
+# - The [manual page on debugging](../../dslab/docs/debugging.md) also covers exceptions, breakpoints and the
+#   limitations of the tools.
 # - Ko and Myers, "Designing the Whyline" (2004). Their debugger explains why something did not happen.

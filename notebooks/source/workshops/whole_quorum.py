@@ -72,7 +72,7 @@ from dslab.programs import folder  # noqa: F401
 # You may write ordinary Python, with helper functions, classes and dataclasses. Messages and durable attributes hold
 # data, such as numbers, strings, tuples, lists, dicts, sets and dataclasses. Keep all state in `self`, and use
 # `self.now`, `self.random` and `self.set_timer` for time and randomness. After a restart, `self.random` produces
-# different numbers. `Node` is described in the manual, in `dslab/docs/reference.md`.
+# different numbers. `Node` is described in [the reference](../../dslab/docs/reference.md#node).
 
 # %% [markdown] name="whole-quorum-statement" tags=["exercise"]
 # ### Exercise: the whole store (360 minutes)
@@ -412,9 +412,9 @@ with contextlib.suppress(KeyboardInterrupt), start(cluster(Store, nodes=3, clien
 #
 # ### Requests to a program
 #
-# A program implements the `lin-kv` workload of the protocol in `dslab/docs/testing-programs.md`, without `cas` and
-# without the services. It receives `init` every time it starts. Keys are whole numbers up to a million, and labs
-# display 3 as `k3`.
+# A program implements the `lin-kv` workload of
+# [the protocol in the manual](../../dslab/docs/testing-programs.md#the-protocol), without `cas` and without the
+# services. It receives `init` every time it starts. Keys are whole numbers up to a million, and labs display 3 as `k3`.
 #
 # | request body | reply body |
 # |---|---|
@@ -427,8 +427,9 @@ with contextlib.suppress(KeyboardInterrupt), start(cluster(Store, nodes=3, clien
 # a removal, whereas on a real disk these operations are safe only after an `fsync` of the folder. The grader does not
 # keep files outside the working folder.
 #
-# See "Disks" in `dslab/docs/testing-programs.md` for other ways to save, such as `fdatasync` or `O_SYNC`, which count
-# as an `fsync`. The power can fail before any of them completes, and also between a message and a later rename.
+# See ["Disks" in the manual](../../dslab/docs/testing-programs.md#disks) for other ways to save, such as `fdatasync` or
+# `O_SYNC`, which count as an `fsync`. The power can fail before any of them completes, and also between a message and a
+# later rename.
 #
 # | language | how to force a file to disk |
 # |---|---|

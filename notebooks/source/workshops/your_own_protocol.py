@@ -425,8 +425,8 @@ HistoryChart(recorded, initial="0", title="What the clients saw")
 #    `check_trace(running.trace())`.
 # 5. Start with small bounds. Plant a bug and make sure that your tests find it.
 #
-# The manual page `dslab/docs/reference.md` describes every name in the library, with an example. If you do not have the
-# manual, use Python's `help`, as in `help(explore)`.
+# [The reference](../../dslab/docs/reference.md) describes every name in the library, with an example. You can also use
+# Python's `help`, as in `help(explore)`.
 #
 # ### Reading
 #
