@@ -22,11 +22,15 @@ Lab(raft.cluster(3), guide=raft.guides.FIRST_MINUTE)
 #
 # </details>
 #
+# <details><summary>After the lab: what happened?</summary>
+#
 # You stopped the leader without warning, and such a sudden stop is called a *crash*. When the other two servers no
 # longer heard from the leader, one of them asked for votes and took over. Each request and each vote travelled as a
 # *message*, a piece of data sent over the network.
 #
 # Then you went back and crashed a different server instead. This time, the leader stayed the same.
+#
+# </details>
 #
 # Whenever you act, a lab shows you what happens next. Press play to see more of the run. The full lab has a *Menu* with
 # additional views, the legend and the keyboard shortcuts. To experiment with more servers, lost messages or another
@@ -94,27 +98,8 @@ ready()
 # %% [markdown] name="start-storage" tags=["explain"]
 # ## Where your work is kept
 #
-# When you save, your notebook is stored on the computer that runs it. Binder deletes your files after some minutes of
-# inactivity. If Python runs in your browser, your work is stored only in that browser, which may delete it. In Colab,
-# choose *File → Save a copy in Drive* before you begin.
-#
-# If you see *Download this notebook* above, then before taking a break, press it in each notebook that you have
-# changed. The button also appears when the server is not responding. It downloads what is on your screen, even without
-# a server.
-#
-# To continue later, click the folder icon on the left and upload your file, under the same name, to the folder of the
-# notebook it replaces. Choose *Overwrite* and then, if asked, *Reload*. This restores your answers and ticks.
-#
-# A notebook also saves your first answer to each prediction and problem, unless your lecturer has switched this off.
-# From uploaded notebooks, your lecturer can make a page of what the class answered. That page shows no names, although
-# the upload itself is not anonymous. No mark depends on your [first answers](studying.md#your-first-answers).
-#
-# A lab forgets what you did when the notebook's Python process (the *kernel*) stops. To keep a run, choose *Script* in
-# the lab's *Menu*, press *Copy as code*, and paste the result into a cell.
-#
-# When your lecturer publishes corrections, save your notebooks and run `python -m dslab update` in a terminal. This
-# keeps your answers and any cells you have added. If Python runs in your browser, there is no terminal; instead, an
-# *Update and keep my answers* button appears above a corrected notebook.
+# Your notebooks are saved on the computer that runs them, so on Binder, in Colab or in a browser alone, read
+# [how to keep your work](studying.md#take-your-work-with-you) before you take a break.
 
 # %% [markdown] name="start-next" tags=["reading"]
 # ## Where to go
@@ -128,10 +113,12 @@ ready()
 #
 # The card tells you which notebooks to hand in. Press *Hand in* to see your points and get a single file.
 # **Then upload that file where your lecturer asks.** If the button is not in the toolbar, run the cell with the
-# notebook's card and look below it. An *elective* part does not count towards your mark and is not examined.
+# notebook's card and look below it. The file may include your [first answers](studying.md#your-first-answers) to
+# questions, but no mark depends on them. An *elective* part does not count towards your mark and is not examined.
 #
 # A numbered part usually ends with folded notes containing definitions, a proof and problems. The
 # [glossary](glossary.md) collects all their terms, and in JupyterLab you can also right-click a term to look it up.
+# JupyterLab's *Help* menu also leads to the glossary, and to [advice on studying](studying.md).
 
 # %% name="start-progress" tags=["reading"]
 from dslab import progress
