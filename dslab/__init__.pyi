@@ -186,7 +186,8 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
         exercise: a module or object that defines five names. `CASES` lists the prepared runs, and `RIGHT` is the
             sentence shown for a correct answer. `system(server, case)` builds the system around the student's class,
             and `random_case(seed)` returns a random `Case`. `judge(case, trace)` returns lines that explain what went
-            wrong, or an empty list if nothing did; `dslab.sim.feedback.feedback_lines` can format them.
+            wrong, or an empty list if nothing did; `dslab.sim.feedback.feedback_lines` can format them. A row "What
+            follows" tells the harm. If the run then violates a property, the card tells that violation instead.
         seeds: the seeds of further, random runs.
         minutes: how many minutes the exercise is expected to take.
 

@@ -88,8 +88,10 @@ def _origins(recording: Recording, quoted: Sequence[Step], own: Sequence[Step]) 
             code = writer.source.partition(" # ")[0].strip()
             is_short = len(code) <= VALUE_WIDTH and "\n" not in code
             quotation = f": `{code}`" if is_short else ""
-            sentences.append(f"Line {step.line} read `{_as_written(path, step)}`, which line {writer.line} last wrote "
-                             f"at {ms} ms{quotation}.")
+            sentences.append(
+                f"Line {step.line} read `{_as_written(path, step)}`, which line {writer.line} last wrote "
+                f"at {ms} ms{quotation}."
+            )
     return sentences
 
 

@@ -161,11 +161,26 @@ def test_a_slow_heartbeat_is_told_with_its_measurement(fail):
     assert ("Measured", "400 ms") in failed.facts() and "at most 150 ms" in dict(failed.facts())["Allowed"]
 
 
-@pytest.mark.parametrize(("mistake", "harm", "is_later"), [
-    (("write-a-stub", " and m.number == self.calls", ""), 'receives the result of its earlier call "print A"', False),
-    (("commit-or-abort", "            self.ask()", '            self.state = "aborted"'), "n3 has aborted it", False),
-    (("take-a-snapshot", " and sender in self.waiting", ""), "At 300 ms, the snapshot shows 310 instead of 300", True),
-])
+@pytest.mark.parametrize(
+    ("mistake", "harm", "is_later"),
+    [
+        (
+            ("write-a-stub", " and m.number == self.calls", ""),
+            'receives the result of its earlier call "print A"',
+            False,
+        ),
+        (
+            ("commit-or-abort", "            self.ask()", '            self.state = "aborted"'),
+            "n3 has aborted it",
+            False,
+        ),
+        (
+            ("take-a-snapshot", " and sender in self.waiting", ""),
+            "At 300 ms, the snapshot shows 310 instead of 300",
+            True,
+        ),
+    ],
+)
 def test_a_judged_run_tells_its_harm_and_its_lab_stops_there(fail, mistake, harm, is_later):
     failed, _ = fail(mistake)
     assert harm in dict(failed.facts())["What follows"] and failed.verdict is None

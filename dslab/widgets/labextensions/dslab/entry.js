@@ -3,7 +3,8 @@
 // JupyterLab loads this file as it is: the last lines are what its module loader asks for.
 {
   const FEATURES = ["announce", "fresh", "check_button", "saved", "cards", "steps", "reveal", "terms", "speech",
-    "parts/index", "course/index", "hand_in/index", "restore", "editing", "lost_runs", "narrow", "saving", "first_answers"];
+    "parts/index", "course/index", "hand_in/index", "restore", "editing", "lost_runs", "narrow", "saving", "first_answers",
+    "model_answer", "kept_answer", "help/index", "new_protocol"];
   // The site that `publishing/lab/` writes says so in its settings, and has more. Binder's image and `dslab lab` say so too.
   const { dslabSite: site, dslabBinder: isOnBinder, dslabSavesOften: savesOften } =
     JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}");

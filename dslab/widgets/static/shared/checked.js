@@ -24,4 +24,5 @@ export const isAtCheckedFailure = (store, spec) =>
  * @param {Record<string, any>} spec
  * @returns {number | null}
  */
-export const lastCheckedEvent = (store, spec) => (store.calm && isCheckedRun(store, spec) ? spec.failure.last_event ?? null : null);
+export const lastCheckedEvent = (store, spec) =>
+  store.calm && isCheckedRun(store, spec) ? (spec.failure.last_event ?? null) : null;
