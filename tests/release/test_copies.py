@@ -29,7 +29,7 @@ from dslab.release.files import names_below
 pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).resolve().parents[2]
-BUILT = {name for name in names_below(ROOT, "notebooks") if "/source/" not in name and "/." not in name}
+BUILT = {name for name in names_below(ROOT, "notebooks") if not re.search(r"/(source/|hidden/|\.)", name)}
 NOTEBOOKS = BUILT - {f"notebooks/{place}" for place in read_contents().omitted}
 
 
@@ -60,6 +60,7 @@ def assert_no_secrets(folder):
     for name in names_below(folder):
         data = (folder / name).read_bytes()
         assert not re.search(r"notebooks/(source/|.*lesson\.py)|/(part\.toml|slides\.md|answers\.md)|-solutions", name)
+        assert "/hidden/" not in name
         assert data not in sources, name
         found = phrases(data.decode(errors="replace"))
         assert not found & prose, name
