@@ -46,7 +46,9 @@ def cell_id(request: dict[str, Any]) -> str:
 
 def kernel_folder() -> Path:
     """Returns the folder of the kernel's notebook. A kernel starts there, but a cell may have left it since."""
-    return Path(getattr(_shell(), "starting_dir", None) or Path.cwd())
+    shell = _shell()
+    starting_dir = getattr(shell, "starting_dir", None) if hasattr(shell, "kernel") else None
+    return Path(starting_dir or Path.cwd())
 
 
 def notebook_path() -> str:

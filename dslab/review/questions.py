@@ -13,7 +13,7 @@ from dslab.exams.compose import practice_question
 from dslab.problems import FalseLine, Problem
 from dslab.problems.keys import find_key
 from dslab.problems.problem import Blank, Result, WrongFormError, quote
-from dslab.widgets.predict import Prediction, PredictionError
+from dslab.widgets.predict import Prediction
 from dslab.widgets.progress.mistakes import Mistake
 
 _ABOUT_THE_LAB = re.compile(r"(?<=\. )[^.]*\b(?:lab|chart|cell) below\b[^.]*\.")
@@ -113,13 +113,12 @@ DueQuestion = PredictionQuestion | LineQuestion | ProblemQuestion
 
 
 def question_for(mistake: Mistake) -> DueQuestion | None:
-    """Return the question behind a mistake; None if its key is gone, or its line in the record is damaged."""
+    """Return the question behind a mistake; None if its key is gone."""
     key = find_key(mistake.id)
     if isinstance(key, FalseLine):
         return LineQuestion(key)
     if isinstance(key, Problem):
         return ProblemQuestion(key)
-    try:
+    if mistake.has_wording:
         return PredictionQuestion(Prediction(**mistake.prediction, reveal=0))
-    except (PredictionError, TypeError, LookupError):
-        return None
+    return None

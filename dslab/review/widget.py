@@ -11,6 +11,7 @@ import traitlets
 
 from dslab.common.contents import REVIEW, course_folder, read_data
 from dslab.common.joiner import join
+from dslab.common.notebook_host import kernel_folder
 from dslab.exams import pages, scores
 from dslab.exams.practice import weak_topics
 from dslab.exams.templates import templates_of
@@ -19,7 +20,7 @@ from dslab.review.questions import DueQuestion, FreshQuestion, question_for
 from dslab.sim.wording import count
 from dslab.widgets.false_line import picker_style
 from dslab.widgets.onpage import InCell
-from dslab.widgets.progress.mistakes import WAITS, Mistakes, kernel_folder
+from dslab.widgets.progress.mistakes import WAITS, Mistakes
 
 MOST_QUESTIONS = 10
 _HERE = Path(__file__).parent

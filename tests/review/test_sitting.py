@@ -100,6 +100,34 @@ def test_a_summary_waits_for_a_readable_answer_and_damaged_lines_are_skipped(tmp
     assert not outcome["right"] and "Raft" in outcome["summary"] and outcome["returns"].endswith("tomorrow.")
 
 
+@pytest.mark.parametrize(
+    "damage",
+    [{"question": 1}, {"options": [[1, 2, 3], [4, 5, 6]]}, {"options": []}, {"right": "gone"}, {"reveal": 0}, None],
+)
+def test_a_prediction_whose_wording_is_damaged_is_not_due(tmp_path, on_day, damage):
+    name = next(name for name in QUESTIONS if "call" in QUESTIONS[name])
+    wording = {key: raft.questions.VOTER[key] for key in ("question", "options", "right")}
+    mistakes.note_mistake(name, prediction=wording | damage if damage else [])
+    on_day(1)
+    assert due_ids(tmp_path) == []
+    assert "still have" not in Review().page["text"]
+    mistakes.note_mistake(name, prediction=wording)
+    on_day(2)
+    assert Review().page["question"] == wording["question"]
+
+
+def test_a_sitting_goes_on_if_the_record_cannot_be_written(tmp_path, on_day):
+    mistakes.note_mistake(PROBLEM)
+    on_day(1)
+    review = Review()
+    (tmp_path / FILE).unlink()
+    (tmp_path / FILE).mkdir()  # unlike a permission, this also stops root
+    assert "could not be saved" in tell(review, "answer", answer=None)["returns"]
+    tell(review, "next")
+    assert review.page["kind"] == "end"
+    mistakes.note_mistake(PROBLEM)
+
+
 def test_weak_topics_fill_a_sitting_but_are_never_due(tmp_path):
     scores.add_tries(tmp_path, {"a-0": ("placement", 33), "b-0": ("leases", 100)})
     review = Review()

@@ -68,7 +68,7 @@ def verdict(monkeypatch):
     def run(folder, exercise, code, *, passes, check="check", extension=True):
         request = {"metadata": {"cellId": f"{exercise}-{check}"}, "content": {}}
         outputs = []
-        monkeypatch.setattr(notebook_host, "_shell", lambda: SimpleNamespace(starting_dir=folder))
+        monkeypatch.setattr(notebook_host, "_shell", lambda: SimpleNamespace(starting_dir=folder, kernel=None))
         monkeypatch.chdir(folder)
         monkeypatch.setattr(offers, "has_extension", lambda: extension)
         monkeypatch.setattr(show, "last_run", lambda *_: Run(code, ""))
@@ -167,12 +167,15 @@ def test_an_answer_that_passes_fewer_checks_does_not_replace_the_kept_one(clone,
     assert read_kept(clone, GENERALS) == KeptAnswer(GENERALS, "c", {}, {}, 2)
 
 
-@pytest.mark.parametrize("damage", [{"code": 1}, {"files": {"../outside.py": ""}}, {"helpers": []}, {"new": 1}])
+@pytest.mark.parametrize(
+    "damage",
+    [{"code": 1}, {"files": {"../outside.py": ""}}, {"files": {"03-storage.ipynb": ""}}, {"helpers": []}, {"new": 1}],
+)
 def test_a_damaged_line_costs_only_its_own_answer(tmp_path, damage):
     answer = KeptAnswer(ECHO, PASSING, {}, {}, 1)
     keep(tmp_path, answer, 1)
     with (tmp_path / FILE).open("a") as file:
-        file.write(f'\n{json.dumps(vars(answer) | damage)}\n[]\n{{"exercise": "cut')
+        file.write(f'\n{json.dumps(vars(answer) | damage)}\n[]\n{"[" * 100_000}\n{{"exercise": "cut')
     assert read_kept(tmp_path, ECHO) == answer
 
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from dslab.common.contents import COURSE_DATA, course_folder, read_data
 from dslab.common.first_answers import IN_NOTEBOOK, Answers, Records, merged, records_in, stored
-from dslab.common.notebook_host import has_extension, notebook_path
+from dslab.common.notebook_host import has_extension, kernel_folder, notebook_path
 
 from ..notebook.shell import notebook_shell, request_of_person
 
@@ -31,10 +31,10 @@ _late: Records = {}
 
 def ask_question(name: str) -> None:
     """Show a question's line when its cell ends, if a person ran the cell and the course saves first answers."""
-    request, shell = request_of_person(), notebook_shell()
+    request = request_of_person()
     if not request or request["content"].get("silent"):
         return
-    here = Path(getattr(shell, "starting_dir", None) or Path.cwd())  # a cell may have changed directory
+    here = kernel_folder()
     if not read_data(here, COURSE_DATA).get("first_answers", True):
         _lines.pop(name, None)
     elif name not in _lines or _lines[name].is_shown:  # one cell may ask the same question twice

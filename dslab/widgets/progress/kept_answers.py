@@ -55,7 +55,7 @@ def read_kept(folder: Path, exercise: str) -> KeptAnswer | None:
     except OSError:
         return None
     for line in reversed(lines):
-        with suppress(ValueError, TypeError, AttributeError):
+        with suppress(ValueError, TypeError, AttributeError, RecursionError):
             answer = KeptAnswer(**json.loads(line))
             if answer.exercise == exercise and _is_intact(answer):
                 return answer
@@ -65,8 +65,9 @@ def read_kept(folder: Path, exercise: str) -> KeptAnswer | None:
 def _is_intact(answer: KeptAnswer) -> bool:
     texts = [answer.code, *answer.helpers.values(), *answer.files.values()]
     paths = [Path(name) for name in answer.files]
-    stays_in_folder = not any(path.anchor or ".." in path.parts for path in paths)
-    return stays_in_folder and isinstance(answer.passed_checks, int) and all(isinstance(text, str) for text in texts)
+    if any(path.anchor or ".." in path.parts or path.suffix != ".py" for path in paths):
+        return False  # `bring_back` may write only modules, and only in the notebook's folder
+    return isinstance(answer.passed_checks, int) and all(isinstance(text, str) for text in texts)
 
 
 def keep(folder: Path, answer: KeptAnswer, checks: int) -> None:

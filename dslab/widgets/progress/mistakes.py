@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import Any
 
 from dslab.common.contents import REVIEW, course_folder, read_data
-from dslab.common.notebook_host import cell_id
+from dslab.common.notebook_host import cell_id, kernel_folder
 
-from ..notebook.shell import notebook_shell, request_of_person
+from ..notebook.shell import request_of_person
 
 FILE = ".dslab-review"
 DUE_DAYS = Path("data", "dslab-review.json")  # for the side panel, because a server hands out no hidden file
@@ -47,15 +47,25 @@ class Mistake:
     def is_retired(self) -> bool:
         return self.streak >= len(WAITS)
 
+    @property
+    def has_wording(self) -> bool:
+        """Whether `prediction` is complete. Its line in the record may have been lost or edited."""
+        match self.prediction:
+            case {"question": str(), "options": [*options], "right": str(right), **others} if not others:
+                if not all(_is_option(option) for option in options):
+                    return False
+                ids = {option[0] for option in options}
+                return right in ids and len(ids) == len(options) > 1
+        return False
+
+
+def _is_option(option: object) -> bool:
+    return isinstance(option, list | tuple) and len(option) in (3, 4) and all(isinstance(text, str) for text in option)
+
 
 def today() -> date:
     """Return the day by which questions become due. Tests replace this function."""
     return date.today()
-
-
-def kernel_folder() -> Path:
-    """Return the folder in which the kernel started, since a cell may have changed directory."""
-    return Path(getattr(notebook_shell(), "starting_dir", None) or Path.cwd())
 
 
 class Mistakes:
@@ -102,8 +112,14 @@ class Mistakes:
 
     def waiting(self) -> list[Mistake]:
         """Return the mistakes that *Review* can ask and has not retired: the confident ones first, then the oldest."""
-        askable = read_data(self.folder, REVIEW).get("questions", {})
-        waiting = [mistake for mistake in self.by_id.values() if mistake.id in askable and not mistake.is_retired]
+        questions = read_data(self.folder, REVIEW).get("questions", {})
+        waiting = []
+        for mistake in self.by_id.values():
+            if mistake.is_retired or mistake.id not in questions:
+                continue
+            is_prediction = "call" in questions[mistake.id]
+            if mistake.has_wording or not is_prediction:  # otherwise it would stay due, although no sitting asks it
+                waiting.append(mistake)
         return sorted(waiting, key=lambda mistake: (-mistake.confidence, mistake.due))
 
     def due(self) -> list[Mistake]:

@@ -29,7 +29,7 @@ from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.exercises.stubs import NOT_CHECKED
 from dslab.check.grading_mode import is_grading, is_in_grader
 from dslab.common.contents import Exercise, Notebook, course_folder, read_contents, read_outline
-from dslab.common.notebook_host import cell_id, has_extension
+from dslab.common.notebook_host import cell_id, has_extension, kernel_folder
 from dslab.common.terminal import command_line
 from dslab.sim import DslabError
 from dslab.sim.feedback import ADVICE, WARNING
@@ -142,8 +142,7 @@ def _in_files(notebook: Notebook | None, exercise: Exercise | None) -> tuple[Run
 
 
 def _folder() -> Path:
-    """A kernel starts in its notebook's folder; a cell may have left it since."""
-    return course_folder(Path(getattr(notebook_shell(), "starting_dir", None) or Path.cwd()))
+    return course_folder(kernel_folder())
 
 
 class NotJudged(CheckFailed):
