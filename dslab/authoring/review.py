@@ -27,6 +27,8 @@ _MARKDOWN = MarkdownIt("commonmark").enable("table")
 _CODE_OR_FORMULA = re.compile(r"```.*?```|`[^`]*`|(\$\$.+?\$\$|\$[^$]+\$)", re.DOTALL)
 _HEADING_OR_LABEL = re.compile(r"^#+ .*|^\*\*(?:Problem \d|Question)[^*]*\*\* *", re.MULTILINE)
 _PREDICTION = re.compile(r"\bPrediction\(\s*[^\n)]*\)?")
+# These tell the cells of an exercise, whereas `cell.exercise` goes by the name and may include a lab.
+_EXERCISE_TAGS = frozenset({"exercise", "check", "solution", "mutant", "hidden"})
 
 
 def review_data_of(folder: Path) -> str | None:
@@ -72,7 +74,7 @@ def _questions_in(source: Source) -> Iterator[tuple[str, dict[str, str]]]:
         elif isinstance(key, Problem):
             if not key.starter and all(blank.is_data for blank in key.blanks.values()):
                 yield cell.name, {"html": _problem_html(source, cell, key)}
-        elif cell.kind == "code" and not cell.exercise and (call := _PREDICTION.search(cell.text)):
+        elif cell.kind == "code" and _EXERCISE_TAGS.isdisjoint(cell.tags) and (call := _PREDICTION.search(cell.text)):
             yield cell.name, {"call": call[0]}  # by which a kernel recognises the cell
 
 

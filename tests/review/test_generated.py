@@ -27,6 +27,8 @@ def test_the_sheet_has_every_part_and_the_data_no_question_that_needs_a_lab():
     questions, course = json.loads(review_data_of(NOTEBOOKS))["questions"], read_course()
     cells = {cell.name for path in course.sources for cell in read_source(path, course).cells}
     assert set(course.catalogue.names("not_reviewed")) <= cells - questions.keys()
+    predictions = {"siblings-predict", "ring-copies-play"}  # whose names begin with the id of an exercise
+    assert predictions <= questions.keys()
     texts = [question["html"] for question in questions.values() if "html" in question]
     assert texts and not any("Solution</summary>" in text or ".svg" in text for text in texts)
 
