@@ -47,7 +47,7 @@ def review_data_of(folder: Path) -> str | None:
         place = notebook_place(path).as_posix()
         title = title_of(source.cells[0]) if source.cells else ""
         lessons[source.name] = {"title": title or source.name, "place": place, "cell": "", "summary": ""}
-        numbers = {}
+        numbers: dict[str, str] = {}
         for part in parts_of(source) if course.has_parts(path) else ():
             summary = _html(summary_of(part))
             lesson = {"title": part.heading, "place": place, "cell": part.cells[0].name, "summary": summary}

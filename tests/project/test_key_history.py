@@ -57,7 +57,7 @@ def test_a_request_that_ran_twice_is_shown_with_its_retry_and_both_changes():
     requests, code, hint = explain(CountsRetries, "true answers", at(0, "cut", **link), at(60, "mend", **link))
     assert re.search(r"for p1 up to that point:\n.*It was sent to n1 at 10 ms and n1 at \d+ ms\.$", requests)
     assert re.findall(r"sold(.*), in `CountsRetries.take`", code) == ["['p1']: nothing -> 1", "['p1']: 1 -> 2"]
-    assert hint.suspects[0].function == "CountsRetries.take" and "1 -> 2" in hint.observations[0]
+    assert hint.places[0].function == "CountsRetries.take" and "1 -> 2" in hint.observations[0]
 
 
 def test_a_crash_that_erases_the_key_is_listed():

@@ -13,6 +13,7 @@ from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
 
 import dslab
+from dslab.check.exercises.moments import harm_text
 from dslab.widgets.checks import hints
 from tests.benchmarks import pointing
 
@@ -42,11 +43,16 @@ def disagreements(failed, lab):
     found = []
     if re.search(r"Frozen(List|Dict)", f"{failed} {failure} {lab.branches[0]['truncated']}"):
         found.append("an internal class is named")
-    if not failure.get("stops") and " ".join(failure["text"].split()).rstrip(".") not in card:
+    harm = harm_text(failed)  # the card has it in a row of its own
+    finding = failure["text"].removesuffix(harm)
+    if not failure.get("stops") and any(" ".join(text.split()).rstrip(".") not in card for text in (finding, harm)):
         found.append(f"case: the card does not say {failure['text']!r}")
     if (lab.spec["seed"], len(lab.trace().servers)) != (failed.case.seed, len(failed.system.servers)):
         found.append("case: another seed, or other servers")
-    if failed.moment:
+    if failed.harm:  # the exercise's own judge has worded the finding, so the quoted lines tell its step
+        if failure["event"] != failed.hint.event:
+            found.append(f"call: the lab opens at event {failure['event']}, and the card at {failed.hint.event}")
+    elif failed.moment:
         event = lab.trace().events[failure["event"]]
         if not failed.observed.startswith(f"At {event.time_us // 1000} ms, ") or event.node not in failed.observed:
             found.append(f"call: the lab opens on {event.node} at {event.time_us} us")

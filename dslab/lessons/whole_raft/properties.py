@@ -248,7 +248,8 @@ def repeated_write(trace: Trace, event: int) -> str | None:
     command = str(request["command"])
     asked = [str(other["command"]) for other in requests_for(trace.history, command)]
     states = [state for state in trace.state_at(event).values() if "log" in state]
-    committed = max((state["log"][:state.get("commit_index", 0)] for state in states), key=len, default=[])
+    prefixes = [state["log"][:state.get("commit_index", 0)] for state in states]
+    committed: list[Any] = max(prefixes, key=len, default=[])
     writes = [text for entry in committed for text in entry["writes"] if text in asked]
 
     def explains(order: list[str]) -> bool:

@@ -25,8 +25,9 @@ def _draw(random: Random) -> tuple[str, list[str], int, int]:
 
 def _after_change(server: Any, name: str, servers: list[str], writes: int, acknowledged: int) -> dict[str, list[Any]]:
     # Each write has a client of its own, whose request number tells the write's index. The commands can be equal.
-    hist = [[f"c{number}", number, f"x={number % 2}"] for number in range(1, writes + 1)]
-    done = {client: [number, str(number % 2)] for client, number, _ in hist}
+    numbers = range(1, writes + 1)
+    hist = [[f"c{number}", number, f"x={number % 2}"] for number in numbers]
+    done = {f"c{number}": [number, str(number % 2)] for number in numbers}
     state = {"hist": hist, "done": done, "acknowledged": acknowledged}
     harness = Harness(protocol.cluster(10, server=server, clients=5), name=name, state=state)
     sent = harness.deliver("m", protocol.Configuration(2, [[member, 1] for member in servers])).sent

@@ -16,6 +16,7 @@ from . import (
     variants,
     workshop_cases,
     workshop_questions,
+    write_specification,
 )
 from .lanes import with_plain_lanes
 from .protocol import *

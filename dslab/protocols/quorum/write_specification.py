@@ -23,7 +23,8 @@ def _draw(random: Random) -> tuple[int, int, list[Stored], list[list[Any]]]:
     keys = {version: random.choice("xxxy") for version in versions}
     arriving = random.choices(versions, k=random.randint(0, 4))
     writes = [(keys[version], list(version), values[version]) for version in arriving]
-    held = [[[0, ""], None], *([list(version), values[version]] for version in versions if keys[version] == "x")]
+    held: list[list[Any]] = [[[0, ""], None]]
+    held += [[list(version), values[version]] for version in versions if keys[version] == "x"]
     return size, read_quorum, writes, random.choices(held, k=read_quorum - 1)
 
 

@@ -75,7 +75,7 @@ class _Line:
         self.answers = known.get(name, {})
         # The notice stands below one question only, and is gone once the student has answered any.
         others = [line for other, line in _lines.items() if other != name]
-        self.has_notice = not known and not any(line.has_notice for line in others)
+        self.has_notice: bool = not known and not any(line.has_notice for line in others)
         if brought := {key: blanks for key, blanks in known.items() if blanks.keys() - in_file.get(key, {}).keys()}:
             self._write(brought)
         notebook_shell().events.register("post_run_cell", self._show)
