@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from math import ceil
+from types import CodeType
 from typing import Any, NamedTuple
 
 from dslab.sim import ScheduleError, Trace, Violation, World
@@ -230,14 +231,20 @@ def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdi
     why = _as_violation(_asserted(found) if isinstance(found, AssertionError) else found, "the goal does not hold")
     text = why.text.rstrip(".") + ending
     if calm.faulty:
-        text += f" ({_advice_on_faulty(calm)})"
+        text += f" ({_advice_on_faulty(calm, goal)})"
     return Verdict(*words, VIOLATED, event, time_us, why._replace(text=text))
 
 
-def _advice_on_faulty(calm: Calm) -> str:
+def _reads_status(code: object) -> bool:
+    """Whether some code, or a comprehension or function inside it, reads an attribute called `status`."""
+    return isinstance(code, CodeType) and ("status" in code.co_names or any(map(_reads_status, code.co_consts)))
+
+
+def _advice_on_faulty(calm: Calm, goal: Callable[..., Any]) -> str:
     """Says what to do if a goal fails only because some servers stay faulty."""
     advice = [calm.faulty_text]
-    if calm.down:  # this comes first, because a lower `tolerates` would also hide the bugs that need a crash
+    # This comes first, because a lower `tolerates` would also hide the bugs that need a crash.
+    if calm.down and not _reads_status(getattr(goal, "__code__", None)):
         advice.append('if your goal includes crashed servers, limit it to those with status == "up"')
     advice.append(f"if the system need not survive that fault, set tolerates={len(calm.faulty) - 1}")
     return "; ".join(advice)

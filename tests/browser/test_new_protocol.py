@@ -18,7 +18,7 @@ RUN_ALL = """async () => {
   await jupyterapp.commands.execute("notebook:run-all-cells");
 }"""
 ALLOW_CRASHES = """() => {
-  const { sharedModel } = [...jupyterapp.shell.currentWidget.model.cells].at(-1);
+  const { sharedModel } = [...jupyterapp.shell.currentWidget.model.cells].at(-2);
   sharedModel.setSource(sharedModel.getSource().replace('"reboot"', '"reboot", "crash"'));
 }"""
 
@@ -47,7 +47,9 @@ def test_a_new_protocol_runs_and_leaves_earlier_ones_alone(page, course):  # noq
         assert "no failure in 50 runs" in run_and_save(page, first)
         expect(page.locator(".jp-NotebookPanel:visible .ds-stage").first).to_be_attached(timeout=PATIENCE_MS)
         page.evaluate(ALLOW_CRASHES)
-        assert 'violates "Everyone knows"' in run_and_save(page, first)
+        outputs = run_and_save(page, first)
+        assert 'violates "Everyone knows"' in outputs
+        assert "no running server has the news" in outputs
         page.goto("about:blank")
 
     kept = [first, folder / "My-Protocol-2.ipynb", folder / "Untitled.ipynb"]

@@ -154,3 +154,14 @@ def test_a_goal_that_waits_for_a_crashed_server_is_pointed_to_its_status():
     trace = simulate(system, seed=1, schedule=[at(0.5, "crash", node="n2")], until=20_000)
     (verdict,) = check_trace(trace)
     assert verdict.violation.text.index('status == "up"') < verdict.violation.text.index("tolerates=0")
+
+
+def test_a_goal_that_already_reads_the_status_is_not_told_to():
+    def is_never_met(world):
+        return all(False for server in world.servers if server.status == "up")
+
+    system = System(Race, 3, after_faults=[is_never_met])
+    trace = simulate(system, seed=1, schedule=[at(0.5, "crash", node="n2")], until=20_000)
+    (verdict,) = check_trace(trace)
+    assert "n2 stays down" in verdict.violation.text
+    assert "status" not in verdict.violation.text

@@ -46,7 +46,13 @@ const PROPERTIES = `def nothing_invented(world):
 
 def everyone_knows(world):
     """Every running server has the news."""
-    return all(server.news is not None for server in world.servers if server.status == "up")
+    running = [server for server in world.servers if server.status == "up"]
+    unaware = [server.id for server in running if server.news is None]
+    if len(unaware) == len(running):
+        return "no running server has the news"
+    if unaware:
+        return f"{unaware[0]} has not heard the news"
+    return True
 
 
 # \`always\` must hold after every event, and \`after_faults\` once the faults have ended.
@@ -55,9 +61,21 @@ Lab(system, until=1_000)`;
 
 const SEARCH_TEXT = `## Search for a failure
 
-This search finds nothing. Add \`"crash"\` to its kinds of fault, so that a server can stay down. What goes wrong?`;
+The search tries only the \`kinds\` of fault that you list. The protocol survives a \`"reboot"\`, but not a \`"crash"\`,
+after which a server stays down. What goes wrong in a run with a crash?`;
 
-const SEARCH = `find_failure(system, runs=50, until=1_000, kinds=["loss", "duplicate", "reboot"])`;
+const SEARCH = `kinds = ["loss", "duplicate", "reboot"]  # add "crash" to see a failure
+find_failure(system, runs=50, until=1_000, kinds=kinds)`;
+
+const ANSWER = `<details><summary>Answer</summary>
+
+n1 crashes before it has told anyone, so the only copy of the news is on a server that stays down. No protocol can
+spread it from there. You could weaken the goal: if any running server has the news, then all of them must have it.
+
+The search suggests another way out. \`System(..., tolerates=0)\` demands the goal only in runs where no server stays
+down.
+
+</details>`;
 
 /** Return the new notebook in Jupyter's file format. */
 function template() {
@@ -69,6 +87,7 @@ function template() {
     { ...code, id: "properties", source: PROPERTIES },
     { ...text, id: "search-text", source: SEARCH_TEXT },
     { ...code, id: "search", source: SEARCH },
+    { ...text, id: "search-answer", source: ANSWER },
   ];
   return { cells, metadata: { kernelspec: KERNEL }, nbformat: 4, nbformat_minor: 5 };
 }
