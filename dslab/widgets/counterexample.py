@@ -18,6 +18,13 @@ class CounterexampleLab(Lab):
     _is_counterexample = True
 
 
+class _Sentence(str):
+    """A text that a notebook shows without quotation marks."""
+
+    def __repr__(self) -> str:
+        return str(self)
+
+
 def show_counterexample(exploration: Any) -> Lab | str:
     """Prints what a search found, and opens its counterexample one step before the property is violated.
 
@@ -42,7 +49,7 @@ def show_counterexample(exploration: Any) -> Lab | str:
         raise DslabError(f"show_counterexample expects the result of explore(...), not {exploration!r}")
     sentence = repr(exploration)
     if exploration.result != "violated":
-        return sentence
+        return _Sentence(sentence)
     print(getattr(exploration, "summary", None) or getattr(exploration, "text", sentence))
     case, found = exploration.case, exploration.verdict
     if exploration.system.by_hand and case.until > A_DAY:      # a dead end: leave out the wait for its timers

@@ -123,7 +123,7 @@ def search(names, text):
     results = []
     names["explore"] = lambda *arguments, **options: results.append(explore(*arguments, **options))
     names["find_failure"] = lambda *arguments, **options: results.append(find_failure(*arguments, **options))
-    names["show_counterexample"] = lambda found: None
+    names["show_search"] = lambda found: None
     exec(text, names)
     return results[0]
 
@@ -137,6 +137,12 @@ def test_only_the_right_edit_finds_the_bug(hunt, has_property):
     assert search(names, text.replace(given, right)).verdict.status == "violated"
     for choice in [given, *in_vain]:
         assert search(names, text.replace(given, choice)).passed, choice
+
+
+@pytest.mark.parametrize("hunt", EDITS)
+def test_a_search_that_finds_nothing_says_so_in_one_line(hunt, capsys):
+    names_after(hunt, CELLS[f"{hunt}-search"])
+    assert capsys.readouterr().out.splitlines()[-1].startswith("The search found no run that violates the property.")
 
 
 @pytest.mark.parametrize("repair", RIGHT_REPAIRS)

@@ -42,7 +42,8 @@ def test_a_violation_opens_one_step_before_it(violated: Found, capsys: pytest.Ca
 def test_without_a_violation_there_is_only_the_sentence(result: str) -> None:
     """A spent budget is told as it is, and nothing is opened."""
     found = Found(result=result, case=None, system=None, verdict=None)
-    assert show_counterexample(found) == f"{result} after 42 states"
+    sentence = show_counterexample(found)
+    assert sentence == repr(sentence) == f"{result} after 42 states"
 
 
 def test_anything_else_is_refused() -> None:

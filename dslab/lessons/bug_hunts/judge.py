@@ -12,11 +12,13 @@ from typing import Any, Protocol
 
 from dslab.check.exercises.calls import Situation
 from dslab.check.invariants import check_trace
+from dslab.check.random_search.result import SearchResult
 from dslab.sim import Node, System, World, simulate
 from dslab.sim.case import Case
 from dslab.sim.feedback import Condition
 from dslab.sim.properties import Violation
 from dslab.widgets.checks.report import judge_calls, verify
+from dslab.widgets.counterexample import show_counterexample
 
 History = list[Any]
 Property = Callable[[History], Any]
@@ -63,6 +65,14 @@ def on_history(incident: Incident, history_property: Property | None = None) -> 
     checked.__name__ = chosen.__name__
     checked.__doc__ = chosen.__doc__
     return checked
+
+
+def show_search(found: Any) -> object:
+    """Open the run that `explore` or `find_failure` has found, or say in one sentence that there is none."""
+    if found.passed:
+        print("The search found no run that violates the property. Edit the list above and run the cell again.")
+        return None
+    return found if isinstance(found, SearchResult) else show_counterexample(found)
 
 
 @dataclass(frozen=True)

@@ -40,10 +40,10 @@ progress("bug-hunts")
 # hunt, messages can be slow, but none is lost or duplicated. Nobody crashes, and clients never retry.
 
 # %% name="bank-setup"
-from dslab import ClientReply, Lab, Node, Prediction, System, explore, show_counterexample, yours_or
+from dslab import ClientReply, Lab, Node, Prediction, System, explore, yours_or
 from dslab.lessons.bug_hunts import flexcoin
 from dslab.lessons.bug_hunts.flexcoin import Approved, Check, Customer, Debit, Outcome, withdraw
-from dslab.lessons.bug_hunts.judge import Hunt, on_history
+from dslab.lessons.bug_hunts.judge import Hunt, on_history, show_search
 
 
 class Site(Node):
@@ -142,7 +142,7 @@ requests = [{"client": "c1", "to": "site1", "command": "withdraw 60"},
             {"client": "c1", "to": "site1", "command": "withdraw 60"}]
 
 system = bank(Ledger, on_history(flexcoin, yours_or("no_overdraft", None)))
-show_counterexample(explore(system, requests=requests))
+show_search(explore(system, requests=requests))
 
 # %% [markdown] name="bank-search-answer" tags=["play"]
 # <details><summary>The search finds nothing</summary>
@@ -262,7 +262,7 @@ dslab_bank.judge_repair("bank-repair", RepairedLedger, minutes=8)
 from dslab import Lab, Node, Prediction, System, at, find_failure, yours_or
 from dslab.lessons.bug_hunts import etcd
 from dslab.lessons.bug_hunts.etcd import LOG, Entry, Fetch
-from dslab.lessons.bug_hunts.judge import Hunt, on_history
+from dslab.lessons.bug_hunts.judge import Hunt, on_history, show_search
 
 
 class Leader(Node):
@@ -359,7 +359,7 @@ dslab_followers.judge_property("follower-property", totals_agree, minutes=5)
 kinds = ["slow"]
 
 system = cluster(Follower, on_history(etcd, yours_or("totals_agree", None)))
-find_failure(system, kinds=kinds, runs=100, until=500)
+show_search(find_failure(system, kinds=kinds, runs=100, until=500))
 
 # %% [markdown] name="follower-search-answer" tags=["play"]
 # <details><summary>The search finds nothing</summary>
@@ -465,17 +465,17 @@ dslab_followers.judge_repair("follower-repair", RepairedFollower, minutes=8)
 # %% [markdown] name="handover-protocol-task" tags=["explain"]
 # ### Read the protocol
 #
-# The old server stores the keys x and y. After 100 ms, a new server claims y. The old server hands over its value, and
-# from then on redirects requests for y, so the two servers never both serve that key.
+# The old server stores the keys x and y. When its timer expires, a new server claims y. The old server hands over its
+# value, and from then on redirects requests for y, so the two servers never both serve that key.
 #
 # Both inherit the method `serve`, which carries out a read or a write on `self.data` and replies to the client. There
 # is a single client, which asks the old server first and retries after 300 ms without an answer. Messages between the
 # servers can be slow, but none is lost, and nobody crashes.
 
 # %% name="handover-setup"
-from dslab import ClientReply, Lab, Prediction, System, at, explore, show_counterexample, yours_or
+from dslab import ClientReply, Lab, Prediction, System, at, explore, yours_or
 from dslab.lessons.bug_hunts import monzo
-from dslab.lessons.bug_hunts.judge import Hunt, on_history
+from dslab.lessons.bug_hunts.judge import Hunt, on_history, show_search
 from dslab.lessons.bug_hunts.monzo import Claim, Handover, KeyStore
 
 
@@ -568,8 +568,9 @@ dslab_store.judge_property("handover-property", reads_see_writes, minutes=5)
 # %% [markdown] name="handover-search-task" tags=["play"]
 # ### Break it
 #
-# `explore` tries every order of events for the commands that you list, and lets the new server make its claim at any
-# moment. With the commands below, it finds nothing. Edit them and run the cell until a lab opens.
+# `explore` tries every order of events for the commands that you list, and lets the new server's timer expire at any
+# moment, even before its 100 ms have passed. With the commands below, it finds nothing. Edit them and run the cell
+# until a lab opens.
 #
 # The search uses your property, or the course's if you have not written yours yet. Once the lab has opened:
 #
@@ -581,7 +582,7 @@ commands = ["x=1", "y", "x"]
 
 system = store(New, on_history(monzo, yours_or("reads_see_writes", None)))
 requests = [{"client": "c1", "to": "old", "command": command} for command in commands]
-show_counterexample(explore(system, requests=requests, timeouts={"claim": 1, "retry": 0}))
+show_search(explore(system, requests=requests, timeouts={"claim": 1, "retry": 0}))
 
 # %% [markdown] name="handover-search-answer" tags=["play"]
 # <details><summary>The search finds nothing</summary>
@@ -701,7 +702,7 @@ dslab_store.judge_repair("handover-repair", RepairedNew, minutes=8)
 from dslab import Lab, Node, Prediction, System, find_failure, yours_or
 from dslab.lessons.bug_hunts import amazon
 from dslab.lessons.bug_hunts.amazon import Applied, Apply, Clean, Planner
-from dslab.lessons.bug_hunts.judge import Hunt, on_history
+from dslab.lessons.bug_hunts.judge import Hunt, on_history, show_search
 
 
 class Updater(Node):
@@ -797,7 +798,7 @@ dslab_directory.judge_property("address-property", keeps_its_address, minutes=5)
 kinds = ["loss"]
 
 system = directory(Dns, on_history(amazon, yours_or("keeps_its_address", None)))
-find_failure(system, kinds=kinds, runs=200, until=1_000)
+show_search(find_failure(system, kinds=kinds, runs=200, until=1_000))
 
 # %% [markdown] name="address-search-answer" tags=["play"]
 # <details><summary>The search finds nothing</summary>
