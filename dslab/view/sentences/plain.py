@@ -72,13 +72,16 @@ def _became(name: str, was: Any, now: Any, most: int, write: Callable[[Any], str
         come, gone = ([item for item in these if item not in others] for these, others in ((now, was), (was, now)))
     if now is None:
         return f"`{as_written(name)}` has no value"
-    verb, value = "is", now
+    verb, value, change = "is", now, None
     if come and not gone:
-        verb, value = "includes", _items(come)
+        verb, value, change = "includes", _items(come), come
     elif gone and not come and now:
-        verb, value = "no longer includes", _items(gone)
+        verb, value, change = "no longer includes", _items(gone), gone
     if len(write(value)) > most and isinstance(now, list) and len(now) > 1:
         return f"`{as_written(name)}` has {len(now)} items"
+    if isinstance(change, list) and len(write(value)) <= most:  # in brackets, several items would read as one
+        items = listed([f"`{write(item)}`" for item in change])
+        return f"`{as_written(name)}` {verb} {items}"
     return f"`{as_written(name)}` {verb} `{shorten(write(value), most)}`"
 
 

@@ -2,7 +2,7 @@
 # ## Linearizability: stale reads
 #
 # In 2014, Kyle Kingsbury [tested the etcd database](https://aphyr.com/posts/316-call-me-maybe-etcd-and-consul) by
-# partitioning its network. A leader that was cut off kept answering reads from its own data, while the others had
+# cutting its network in two. A leader that was cut off kept answering reads from its own data, while the others had
 # elected a new leader and overwritten the value. Every server was running, yet a client received a value that had
 # already been replaced. This is called a *stale read*.
 #

@@ -205,6 +205,8 @@ Lab(placement_steps.owning(owner, 3), schedule=[
 #
 # With `hash % n`, the sixth server made 88 of the 120 replicas move. Here are the same keys and the same servers, now
 # with 16 points each. Your function finds each key's owner, and then the next server clockwise for the second replica.
+# The *Churn* tab lists each replica that moves by its key's position, which on this larger ring goes up to 65,535.
+#
 # Press play. How many replicas move, and where do they go?
 
 # %% name="placement-again" tags=["play"] fold=true
@@ -217,6 +219,9 @@ Lab(consistent_hashing.variants.placing(owner), seed=case.seed, schedule=case.sc
 #
 # Only 14 of the 120 replicas move, instead of 88, and all of them go to the new server. A cache like last.fm's would
 # still find the other 106 where they were.
+#
+# The caption says that 14 of the 60 keys have moved, because each of these replicas belongs to a different key. The
+# second replica of each such key has stayed in place.
 #
 # </details>
 

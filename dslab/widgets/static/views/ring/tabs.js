@@ -313,6 +313,7 @@ export function createChurnView(ctx) {
 
   function change({ event, kind, node, moves, moved, total, keys, fair }) {
     const part = moved / total;
+    const unit = total > keys ? "replica" : "key";
     const what = total > keys ? `replicas (of ${countText(keys, "key")})` : "keys";
     const title = `${node} ${CHANGE_WORDS[kind] ?? kind}`;
     return h(doc, "li", {}, h(doc, "div", { class: "ds-churn-head" }, h(doc, "b", {}, title), h(doc, "button", { class: "ds-go", type: "button", "data-row": `go ${event}`, onclick: () => ctx.seek({ event }) }, `Go to ${clockText(store.trace.time(event))} s`)),
@@ -320,7 +321,7 @@ export function createChurnView(ctx) {
         h(doc, "span", { class: "ds-churn-track", "aria-hidden": "true" }, h(doc, "span", { class: "ds-hop-bar", style: `width:${(100 * Math.min(1, part)).toFixed(1)}%` }), h(doc, "i", { style: `left:${(100 * fair).toFixed(1)}%` })),
         h(doc, "span", {}, moved ? `${moved} of ${total} ${what} moved, which is ${percent(part)}.` : "No key has moved yet.", ` The mark is one server's fair share, ${percent(fair)}.`)),
       moves.length > 0 && h(doc, "ul", { class: "ds-churn-moves" }, moves.slice(0, MOST_ROWS).map((move) => h(doc, "li", {},
-        h(doc, "b", {}, `${countText(move.keys.length, "key")} ${move.copied ? "copied" : "moved"} from ${move.from} to ${move.to}`), `: ${keyWords(move.keys)}`)),
+        h(doc, "b", {}, `${countText(move.keys.length, unit)} ${move.copied ? "copied" : "moved"} from ${move.from} to ${move.to}`), `: ${keyWords(move.keys)}`)),
       moves.length > MOST_ROWS && h(doc, "li", {}, `and ${moves.length - MOST_ROWS} more`)));
   }
 
