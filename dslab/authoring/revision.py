@@ -15,9 +15,8 @@ REVISION = Path("revision.md")
 _HEAD = """# Revision sheet
 
 This page collects the "In short" of every part. Try to explain each part from memory before you read its summary.
-A heading links to its part.
-
-<!-- `python -m dslab build` writes this page. Change a summary in its source. -->"""
+A heading links to its part."""
+_NOTE = "<!-- `python -m dslab build` writes this page. Change a summary in its source. -->"
 _IN_SHORT = re.compile(r"^### In short\n+(.*?)(?=^#{1,3} |\Z)", re.MULTILINE | re.DOTALL)
 _LINK = re.compile(r"(?<!!)\[([^\[\]]+)\]\((?!https?:)[^()]*\)")
 
@@ -46,4 +45,5 @@ def revision_of(folder: Path) -> str | None:
             address = f"{notebook_place(part.path).as_posix()}#cell-id={part.cells[0].name}"
             blocks.append(without_fragments(f"### [{part.heading}]({address})"))
             blocks.append(summary_of(part))
+    blocks.append(_NOTE)
     return "\n\n".join(blocks) + "\n"

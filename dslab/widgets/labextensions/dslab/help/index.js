@@ -118,6 +118,17 @@ async function addToHelpMenu(lab, manual) {
   menus?.helpMenu.addGroup(items, -1); // above JupyterLab's own entries
 }
 
+/**
+ * Makes a double click show the course's pages rendered. JupyterLab's setting `defaultViewers` would do that to every
+ * Markdown file, including those that a student wants to edit.
+ * @param {import("../cells.js").Lab} lab
+ */
+function renderPagesByDefault({ app: { docRegistry } }) {
+  const markdown = docRegistry.getFileType("markdown");
+  const pattern = "^(glossary|revision|studying)\\.md$";
+  docRegistry.addFileType({ ...markdown, name: "dslab-page", extensions: [], pattern }, [PREVIEW]);
+}
+
 /** @type {import("../cells.js").Feature} */
 export async function activate(lab) {
   const { app, load, addStyle } = lab;
@@ -129,6 +140,7 @@ export async function activate(lab) {
   const names = hasTabs ? JSON.parse(PageConfig.getOption("dslabManual") || "[]") : [];
   const manual = new Manual(lab, rendermime, names);
   app.docRegistry.addWidgetExtension(PREVIEW, { createNew: preparePreview });
+  renderPagesByDefault(lab);
   if (names.length) {
     addStyle(STYLE);
     await addManualCommand(lab, manual);
