@@ -19,6 +19,7 @@ from dslab.widgets.progress.mistakes import note_mistake
 from dslab.widgets.progress.show import is_solved, record_question
 from dslab.widgets.progress.verdicts import open_card, right_card, wrong_card
 
+_ANSWER_IS_NOT = "the answer is not "
 _FILL_IN = "Fill in the cell above and run it."
 _FIND_RUN = "Run the lab's cell above, act in the lab, and then run this cell again."
 _CLICKS_GO = "The lab forgets your clicks when its cell runs again or the kernel restarts."
@@ -38,7 +39,7 @@ def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) 
     name, result = next(((name, result) for name, result in results.items() if isinstance(result, Exception)), ("", 0))
     if isinstance(result, CheckFailed):
         story, gap, rest = str(result).removeprefix(f"{name}: ").partition("\n\n")
-        text = "\n  ".join(filter(None, [f"In `{name}`, {story[:1].lower()}{story[1:]}", so_far])) + gap + rest
+        text = "\n  ".join(filter(None, [_about_blank(name, story), so_far])) + gap + rest
         _show(f"Not right yet. {text}", wrong_card(text))
     elif isinstance(result, WrongFormError):
         _show_open(f"`{name}` could not be checked.", f"{result} {so_far}")
@@ -54,6 +55,13 @@ def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) 
         tick = {"tick": record_question(problem_id), "judged": ""} if request_of_person() else {}
         text = " ".join([*facts, problem.afterwards])
         _show(f"Right. {text}", right_card("Right.", text), **tick)
+
+
+def _about_blank(name: str, story: str) -> str:
+    """Turn a judge's story into a sentence that names the blank."""
+    if story.startswith(_ANSWER_IS_NOT):
+        return f"The correct answer for `{name}` is not {story.removeprefix(_ANSWER_IS_NOT)}"
+    return f"In `{name}`, {story[:1].lower()}{story[1:]}"
 
 
 def _record_attempts(problem_id: str, record_name: str, attempts: Answers, results: Mapping[str, Result]) -> None:
