@@ -2,7 +2,19 @@
 """
 
 from ..folders import forward_assignments
-from . import cases, flexible, flp, properties, questions, steps, steps_cases, theory, undecided, variants
+from . import (
+    acceptor_specification,
+    cases,
+    flexible,
+    flp,
+    properties,
+    questions,
+    steps,
+    steps_cases,
+    theory,
+    undecided,
+    variants,
+)
 from .protocol import *
 
 forward_assignments(__name__)

@@ -46,7 +46,8 @@ def _after_writes(
     for number, (version, value) in enumerate(answers, start=2):
         for operation in ("c1/1", "c2/1"):
             effects = harness.deliver(f"n{number}", Held(operation, version, value))
-            chosen |= {m.operation: list(m.version) for _, m in effects.sent if isinstance(m, Write)}
+            sent: list[Any] = [m for _, m in effects.sent if isinstance(m, Write)]
+            chosen |= {m.operation: list(m.version) for m in sent}
     known = [version for version, _ in answers] + [version for key, version, _ in writes if key == "x"]
     return {
         "stored at first": stored,
