@@ -141,7 +141,9 @@ def test_every_option_in_a_sentence_exists(capsys):
         assert exit_status([name, *more, "--help"]) == 0
         helped[name] |= set(re.findall(r"--[a-z][a-z-]+", capsys.readouterr().out))
     for page in PAGES.keys() - {COMMAND_REFERENCE}:
-        for span in spans(PAGES[page]):
+        # The changelog's tables name the options that were removed.
+        text = re.sub(r"(?m)^ *\| `.*", "", PAGES[page]) if page.endswith("changelog.md") else PAGES[page]
+        for span in spans(text):
             if not re.match(r"!?python", span):  # a whole command is run, or is no command of dslab
                 known = helped.get(span.split()[0], set().union(*helped.values())) | OF_OTHER_PROGRAMS
                 assert set(re.findall(r"(?<![\w-])--[a-z][a-z-]+", span)) <= known, (page, span)
@@ -289,7 +291,7 @@ def test_the_route_through_moodle():
     from tests.grading.test_autograder import notebook
 
     write("INSTRUCTOR/02-consensus.ipynb", notebook())
-    write("INSTRUCTOR/case.txt", "4711")
+    write("INSTRUCTOR/hidden/case.txt", "4711")
     write("download/Zoë OExample-Test_39_assignsubmission_file/02-consensus.ipynb", notebook())
     shutil.make_archive("SUBMISSIONS", "zip", "download")
     lines = (ROOT / "tests/inputs/moodle/solo-worksheet.csv").read_text("utf-8").splitlines(keepends=True)
@@ -476,6 +478,7 @@ def test_a_whole_course_is_built_and_proved():
     module, lesson = (Path("example", name) for name in (authors_page.MODULE, authors_page.SOURCE))
     write("notebooks/workshops/questions/ring_election.py", module.read_text("utf-8"))
     write("notebooks/source/workshops/ring.py", lesson.read_text("utf-8"))
+    write("notebooks/source/public.txt", "notebooks/workshops/questions/ring_election.py\n")
     dslab("build")
     assert {path.stem for path in Path("notebooks/workshops").glob("*.ipynb")} == {"my-topic", "ring"}
     dslab("build --check")

@@ -19,6 +19,7 @@ from dslab.release.files import RELEASED, for_students
 from dslab.release.front_page import with_front_page
 from dslab.release.given import given_in, to_json
 from dslab.release.links import without_omitted
+from dslab.release.selection.manual import manual_files
 from tests.manuals.pages import anchors, links
 from tests.places import ROOT
 from tests.release.releases import release_course
@@ -88,7 +89,10 @@ def test_a_shipped_course_is_released_and_all_its_links_lead_somewhere(choice, t
     sections = [section["name"] for section in stated["section"]]
     for package in (True, False):
         files = release_course(root, tmp_path / "release", package)
-        assert dead_links(files) == []
+        if package:
+            manual = manual_files(files.get)
+        # Without the package, JupyterLab opens a notebook's link to the manual from the installed copy.
+        assert [link for link in dead_links(manual | files) if link[0] in files] == []
         readme = for_students(files, package)["README.md"].decode()  # as `update` passes it on
         assert f"takes {len(stated['week'])} weeks" in readme and ("dslab lab" in readme) == package
         assert re.findall(r"(?m)^- \[.*\(notebooks/(.*)\.ipynb", readme) == sections
