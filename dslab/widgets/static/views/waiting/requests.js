@@ -1,6 +1,6 @@
 // The servers behind a load balancer: how it has marked them, the requests in their queues, and those that are lost.
 
-import { h, valueText } from "../../shared/format.js";
+import { h, setText, valueText } from "../../shared/format.js";
 import { insetTable, insetView, rowHead } from "../insetpieces.js";
 /** @import { Context } from "../../shared/context.js" */
 
@@ -57,7 +57,7 @@ export function createServerQueuesView(ctx) {
   /** @param {ServerRow} row */
   function markCell({ mark, streak }) {
     const checks = streak > 0 && h(doc, "small", {}, `${mark === "up" ? "failed" : "passed"} ${streak}`);
-    return h(doc, "td", {}, h(doc, mark === "down" ? "b" : "span", {}, mark ?? ""), checks);
+    return h(doc, "td", {}, mark && h(doc, "b", { class: `ds-health is-${mark}` }, mark), checks);
   }
 
   /** @param {ServerRow} row */
@@ -76,9 +76,11 @@ export function createServerQueuesView(ctx) {
   function draw(rows, frame) {
     const lines = rows.map((row) => {
       const head = rowHead(ctx, frame.nodes.get(row.id), frame);
+      // Here "down" is what the balancer believes, so the fact needs another word.
+      if (frame.nodes.get(row.id).status === "crashed") setText(head.querySelector(".ds-out-of-reach"), "crashed");
       return h(doc, "tr", {}, head, markCell(row), queueCell(row), h(doc, "td", {}, String(row.lost)));
     });
-    return [[insetTable(doc, "Request queues", ["server", "marked", "queue", "lost"], lines)], []];
+    return [[insetTable(doc, "Request queues", ["server", "marked as", "queue", "lost"], lines)], []];
   }
 
   return insetView(ctx, "ds-waits ds-request-queues", (frame) => balancedServerRows(store.trace, frame), draw);
