@@ -28,6 +28,7 @@ class MyNumber:
 
     number: int
     label = "I am {number}"
+    tint = "n{number}"
 
 
 class Server(Node):
@@ -36,7 +37,8 @@ class Server(Node):
     shows = ("role", "heard", "leader")
     shown_as = ("election", "rounds")
     caption = ("{role=follower?}follows {leader}", "{role=candidate?}heard {heard}, candidate", "{role}")
-    staging = Staging(hidden_notes=("heard",))
+    tint = "{leader}"    # a server takes the colour of the number that it has chosen
+    staging = Staging(hidden_notes=("heard", "candidate"))
     starters = ()        # names of those who call an election at the start
     timeout = TIMEOUT
 

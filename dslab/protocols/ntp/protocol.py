@@ -84,9 +84,9 @@ class Estimator(Node):
     """Estimates its clock offset from each sample, and keeps the average. It shows whole ms."""
 
     shows = ("round_trip", "estimate", "average")
-    caption = ("round trip {round_trip}, estimate {estimate}, average {average}", "no sample yet")
+    caption = ("round trip {round_trip}, estimate {estimate}", "no sample yet")
     tint = "{estimate?}reply"
-    staging = Staging(hidden_notes=("average", "timer: query"))
+    staging = Staging(hidden_notes=("timer: query",))
     queries = 1
 
     def on_start(self) -> None:

@@ -95,7 +95,7 @@ class Caller(Client):
         picture="Lanes",
         order=(CALLER, STUB, SERVER, PRINTER),
         tints={"Request": "{number}"},
-        hidden_notes=("gets", "idle", "waits for", "timer: save"),
+        hidden_notes=("gets", "idle", "waits for", "timer: save", "timer: wake"),
     )
 
     def invoke(self, command: object, to: str | None) -> None:

@@ -19,6 +19,7 @@ class Broadcasts(SoleTeller):
         super().__init__(facts, nodes)
         self._addressed: set[str] = set()
         self._lost_to: set[str] = set()
+        self._source_of: dict[str, str | None] = {}  # of the copy that each server delivered; None for the sender
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if {"news", "deliveries"}.isdisjoint(changed_state(event)):
@@ -41,6 +42,9 @@ class Broadcasts(SoleTeller):
             return turning(say(f"After {cause}, {me} is sure everyone has it", reason), "sure", major=True, why=True)
         if said and "news" in changed:
             news, sender = quoted(self.scene.nodes[me].state["news"]), self.facts.sender(event)
+            self._source_of[me] = sender or None
+            if summary := self._sum_up_relays(news):
+                return turning(summary, "all deliver", news, major=True, why=True)
             targets = list(dict.fromkeys(m.target for m in sent if "text" in m.fields))
             reason = "It does not relay the message." if not sent else said[1]
             if targets:
@@ -56,6 +60,19 @@ class Broadcasts(SoleTeller):
             )
             return turning(said, "ignores copy", text, why=True)
         return turning(said, "sends again") if said and event.kind == "timer" and sent else None
+
+    def _sum_up_relays(self, news: str) -> Said | None:
+        """Once all running servers have delivered the same message, names those that needed a relayed copy."""
+        running = [me for me in self.nodes if self.scene.is_up(me)]
+        if any(quoted(self.scene.nodes[me].state.get("news")) != news for me in running):
+            return None
+        senders = [me for me, source in self._source_of.items() if source is None]
+        relayed = [me for me in running if self._source_of.get(me) not in (None, *senders)]
+        if len(senders) != 1 or not relayed:
+            return None
+        relays = list(dict.fromkeys(str(self._source_of[me]) for me in relayed))
+        headline = (f"All running servers deliver {news}", "All running servers deliver the message")
+        return say(headline, f"{few(relayed)} got it from {few(relays)}, not from the sender {senders[0]}.")
 
     def tell_situation(self) -> str | None:
         news = {me: self.scene.nodes[me].state.get("news") for me in self.nodes if self.scene.is_up(me)}

@@ -80,7 +80,10 @@ class Calls(Teller):
         if event.kind == "complete":
             status, call, self.open_call = event.detail["result"], self.open_call, None
             self._status = _code(status)
-            said = say(f"The call ends with {self._status}", call.explain(str(status)) if call else "")
+            headline = f"The call ends with {self._status}"
+            if call and status == "UNKNOWN":  # the caller cannot see the paper, but the reader should
+                headline = f"The call ends with {self._status}: {'page' if call.printed else 'nothing'} printed"
+            said = say(headline, call.explain(str(status)) if call else "")
             return turning(said, "call ends", event.id, major=True, why=status != "OK")
         if event.kind not in ("deliver", "timer") or event.node in self.nodes:
             return None

@@ -25,6 +25,8 @@ class Times(Teller):
         self._excesses_us: list[int] = []       # by which each query took longer than its reply
 
     def tell_event(self, event: Event) -> Said | None:
+        if event.kind == "link" and not event.time_us:
+            return SILENT     # it belongs to the set-up, which the lesson describes
         if event.kind not in ("start", "timer", "deliver"):
             return None
         state = self.scene.nodes[event.node or ""].state
@@ -100,8 +102,9 @@ class Times(Teller):
         there, back = (round(((way.end_us or 0) - way.sent_us) / 1000) for way in (query, m))
         took = f"The query took {there} ms and the reply {back} ms"
         if "estimate" not in state:
-            return turning(say(f"The query sent at {query.sent_us // 1000} ms gets its reply", f"{took}."), "reply",
-                           m.id, why=True, times=2)
+            said = say(f"The query sent at {query.sent_us // 1000} ms gets its reply", f"{took}.")
+            # If the server's clock is wrong, the delays would distract from the cause of a miss.
+            return turning(said, "reply", m.id, why=not self._server_error_ms, times=2)
         effect = f"makes NTP's estimate {abs(back - there) / 2:g} ms too {'low' if back > there else 'high'}"
         self._situation = f"{took}, which {'adds no error' if back == there else effect}."
         self._excesses_us.append((query.end_us or 0) - query.sent_us - (m.end_us or 0) + m.sent_us)

@@ -51,7 +51,7 @@ function paintRuler(pen, { trace, frame, now }, nodes, distances) {
   return x;
 }
 
-// In a calm lab, the chart of samples or of a timeout takes the ruler's place.
+// In a calm lab, the chart takes the ruler's place.
 const keyLineOf = ({ calm }) => (calm ? RULER.line - 8 : RULER.caption);
 
 const charted = (items, now) => items.filter(({ time }) => time >= now - CHARTED_MS);
@@ -60,7 +60,7 @@ const charted = (items, now) => items.filter(({ time }) => time >= now - CHARTED
 function paintTimeChart(pen, { now, until, calm }, values, keys, keyLine = RULER.caption) {
   const [top, bottom, left] = [keyLine + 13, pen.height - 22, pen.left + 44];
   const [low, high] = [Math.min(...values), Math.max(...values)];
-  const step = roundStep(((high - low) * 16) / (bottom - top));
+  const step = roundStep(((high - low) * (calm ? 26 : 16)) / (bottom - top));
   const horizon = calm ? 1000 * Math.ceil(now / 1000 || 1) : until;      // a calm chart grows a second at a time
   const [start, end] = [Math.max(0, now - CHARTED_MS), Math.max(now, Math.min(horizon, CHARTED_MS))];
   const [x, y] = [scaleOver([start, end], left, pen.right), scaleOver([low, high], bottom, top)];
@@ -91,19 +91,20 @@ function paintIntervals(pen, moment) {
   const ends = [...intervals, present].filter(Boolean).flatMap(({ low, high }) => [low, high]);
   const look = ({ misses }) => (misses && !asking ? "ds-time-band is-wrong" : "ds-time-band");
   const trouble = whyNoSample(moment);
-  const ruler = paintRuler(pen, moment, server.skew ? [server] : [], ends);
+  const hasRuler = !moment.calm || pen.isLow;
+  const ruler = hasRuler && paintRuler(pen, moment, server.skew ? [server] : [], ends);
   if (present) {
     const { low, high, time } = present;
     const missed = present.misses && !asking;
     const width = low <= high ? `The interval is ${wholeMs(high - low)} ms wide` : "The interval is empty";
     const fact = missed && low <= high ? "The interval misses the true time" : width;
     pen.title(RULER.title, trouble ? [`${fact}. ${trouble}.`, fact] : [fact], missed ? "ds-b ds-danger" : "ds-b");
-    if (low <= high) pen.band(ruler(low), ruler(high), RULER.line, { class: look(present) });
+    if (ruler && low <= high) pen.band(ruler(low), ruler(high), RULER.line, { class: look(present) });
     if (!moment.calm) pen.row(RULER.below, [[ruler(low) - 50, `now: earliest ${wholeMs(now + low)}`], [ruler(high) + 32, `latest ${wholeMs(now + high)}`]]);
     if (!moment.calm) pen.text((pen.left + 44 + pen.right) / 2, pen.isLow ? RULER.caption : pen.height - 4, `last computed at ${wholeMs(time)}`, "ds-s", "middle");
   } else pen.title(RULER.title, [trouble ?? "The client has no interval yet"], "ds-b");
   if (pen.isLow) return;
-  const { through } = paintTimeChart(pen, moment, [-50, 50, ...ends], [["true time", "ds-true-time"], ["interval minus true time", "ds-time-bar"]], moment.calm ? RULER.below + 5 : RULER.caption);
+  const { through } = paintTimeChart(pen, moment, [-50, 50, ...ends], [["true time", "ds-true-time"], ["interval minus true time", "ds-time-bar"]], keyLineOf(moment));
   intervals.forEach((from, i) => {
     const next = intervals[i + 1];
     const end = next?.since === from.since ? next.time : from === present ? now : from.time;
@@ -123,7 +124,10 @@ function paintEstimates(pen, moment) {
   const ends = client.status !== "crashed" && isSample(client.state) ? allowed(client.state).map((end) => ahead + end) : [];
   const { estimate } = client.state;
   const fact = ends.length ? `Estimate ${wholeMs(estimate)} ms, true offset ${wholeMs(offset)} ms` : whyNoSample(moment);
-  pen.title(RULER.title, [fact ?? "The client has no sample yet"], "ds-b");
+  const holdsOffset = ({ state }) => Math.abs(state.estimate - offset) <= state.round_trip / 2;
+  const sumsUp = calm && !moment.asking && ends.length && samples.length > 1 && samples.every(holdsOffset);
+  const summary = sumsUp ? [`All ${samples.length} bars contain the true offset, ${wholeMs(offset)} ms`] : [];
+  pen.title(RULER.title, [...summary, fact ?? "The client has no sample yet"], "ds-b");
   const ruler = !calm && paintRuler(pen, moment, [server, client], ends);
   if (ruler && ends.length) {
     const corrected = ruler(ahead + estimate);
@@ -160,9 +164,8 @@ function paintTimeout(pen, moment) {
   const monotonic = [...origin, ...looks.map(({ time, state, since }) => [time, state.monotonic, since])];
   const wall = [...origin, ...looks.flatMap((look, i) => wallCounts(trace, look, looks[i - 1]?.event ?? trace.eventAt(Math.max(0, now - CHARTED_MS) * 1000)).map((point) => [...point, look.since]))];
   const values = [0, WAITER_TIMEOUT, ...[...wall, ...monotonic].map(([, value]) => value)];
-  const { x, y, through } = paintTimeChart(pen, moment, values, [["wall clock", "ds-time-line"], ["monotonic clock", "ds-time-bar"]], keyLineOf(moment));
+  const { x, y, through } = paintTimeChart(pen, moment, values, [["wall clock", "ds-time-line"], ["monotonic clock", "ds-time-bar"], ["timeout", "ds-time-limit"]], keyLineOf(moment));
   pen.line(`${through([[0, WAITER_TIMEOUT]])}H${pen.right}`, "ds-time-limit");
-  pen.text(x(Math.max(0, now - CHARTED_MS)) + 4, y(WAITER_TIMEOUT) - 5, "timeout", "ds-s");
   pen.line(through(monotonic), "ds-time-bar");
   pen.line(through(wall), "ds-time-line");
   for (const { time, state } of looks) pen.shape("circle", { cx: x(time), cy: y(state.wall), r: 2.5, class: "ds-time-pin" });

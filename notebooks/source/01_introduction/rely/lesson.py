@@ -22,7 +22,7 @@ from dslab.protocols.broadcast import News
 show_source(broadcast.Server.announce)
 
 # %% name="rely-predict" tags=["predict"] fold=true
-Lab(broadcast.cluster(), schedule=broadcast.sender_faults(crash_after=4), until=40,
+Lab(broadcast.cluster(), schedule=broadcast.sender_faults(crash_after=4), start=14, until=40, picture="Cluster",
     predict=Prediction(**broadcast.questions.LATE_CRASH), title="The sender crashes")
 
 # %% [markdown] name="rely-break-task" tags=["play"]
@@ -39,7 +39,8 @@ crash_after = 2  # messages
 lie_to = []
 
 faults = broadcast.sender_faults(crash_after=crash_after, lie_to=lie_to)
-Lab(broadcast.cluster(), schedule=faults, until=40, hide_properties=True, title="The sender fails")
+Lab(broadcast.cluster(), schedule=faults, start=14, until=40, hide_properties=True, picture="Cluster",
+    title="The sender fails")
 
 # %% [markdown] name="rely-faults" tags=["explain"]
 # <details><summary>What happened?</summary>
@@ -188,7 +189,8 @@ dslab.judge_search("pass-it-on", Relay, dslab.broadcast.steps.crashes, announcer
 # servers now run your class. Press play and see whether all four correct servers deliver "exam at 9".
 
 # %% name="rely-again" tags=["play"] fold=true
-Lab(broadcast.cluster(server=Relay), schedule=broadcast.sender_faults(crash_after=2), until=40, title="Your servers")
+Lab(broadcast.cluster(server=Relay), schedule=broadcast.sender_faults(crash_after=2), start=14, until=40,
+    picture="Cluster", title="Your servers")
 
 # %% [markdown] name="rely-own-task" tags=["play"]
 # ### What does your server rely on?

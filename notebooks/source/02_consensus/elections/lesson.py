@@ -16,7 +16,7 @@ from dslab.protocols import highest_id, ring
 # 40 ms, and chooses the highest number it knows. Press play and see whom each server chooses.
 
 # %% name="election-play" tags=["play"] fold=true
-Lab(highest_id.cluster(3, latency=10, clients=0), picture="Lanes", title="The highest number wins")
+Lab(highest_id.cluster(3, latency=10, clients=0), start=6, picture="Lanes", title="The highest number wins")
 
 # %% [markdown] name="election-incident" tags=["why"]
 # In October 2018, a change of leader went wrong at GitHub. When its main data centre was cut off for 43 seconds, a
@@ -100,8 +100,8 @@ for _ in range(3):
 # Below, n1 has the number 1, and so on. Make your prediction, then press play.
 
 # %% name="election-predict-ring" tags=["predict"] fold=true
-Lab(ring.cluster(6, starters=("n2", "n4"), latency=10, clients=0), predict=Prediction(**ring.questions.TWO_STARTERS),
-    title="A ring of six servers")
+Lab(ring.cluster(6, starters=("n2", "n4"), latency=10, clients=0), start=5,
+    predict=Prediction(**ring.questions.TWO_STARTERS), title="A ring of six servers")
 
 # %% [markdown] name="ring-pass-statement" tags=["exercise"]
 # ### Exercise: pass on a number (8 minutes)

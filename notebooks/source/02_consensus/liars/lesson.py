@@ -41,7 +41,7 @@ def majority(n):
 # else: it counts each client's own requests, and the notes call it the request's timestamp.
 
 # %% name="liars-calm" tags=["play"] fold=true
-Lab(pbft.cluster(4), schedule=pbft.cases.CALM.schedule, until=200, title="Nobody lies")
+Lab(pbft.cluster(4, latency=10, disk=0), schedule=pbft.cases.CALM.schedule, start=15, until=200, title="Nobody lies")
 
 # %% [markdown] name="liars-predict-task" tags=["predict"]
 # ### Is a majority enough?
@@ -51,7 +51,8 @@ Lab(pbft.cluster(4), schedule=pbft.cases.CALM.schedule, until=200, title="Nobody
 
 # %% name="liars-predict-five" tags=["predict"] fold=true
 case = pbft.cases.ONE_MORE_NODE
-Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=case.schedule, until=case.until, start=25,
+five = pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2, latency=10, disk=0)
+Lab(five, schedule=case.schedule, until=case.until, start=27,
     predict=Prediction(**pbft.questions.THREE_OF_FIVE), title="One Byzantine server among five")
 
 # %% [markdown] name="liars-explain" tags=["explain"]
@@ -165,10 +166,11 @@ dslab.verify("byzantine-quorum", quorum, dslab.pbft.steps.counting, like=dslab.p
 # %% [markdown] name="liars-own-task" tags=["play"]
 # Here is the run that you predicted earlier, now with your quorums. This time, neither `x=1` nor `y=2` should get a
 # quorum initially. The servers wait, give up on n1, and make n2 their primary. This is called a *view change*, and each
-# primary's turn is a *view*. Press play and see whether both clients get their replies.
+# primary's turn is a *view*. n2 fills the disputed number with a `no-op`, a request that does nothing. Press play and
+# see whether both clients get their replies.
 
 # %% name="liars-own" tags=["play"] fold=true
-Lab(pbft.steps.counting(quorum, 5, clients=2), schedule=pbft.cases.ONE_MORE_NODE.schedule, until=400,
+Lab(pbft.steps.counting(quorum, 5, clients=2), schedule=pbft.cases.ONE_MORE_NODE.schedule, start=25, until=400,
     title="Your quorums")
 
 # %% [markdown] name="liars-round-task" tags=["play"]

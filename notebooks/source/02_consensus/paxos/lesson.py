@@ -13,21 +13,25 @@
 # - *Termination*: every correct server eventually decides.
 
 # %% name="paxos-setup"
-from dslab import Lab, Prediction, show_without
+from dslab import Lab, Prediction, Staging, show_without
 from dslab.protocols import paxos
 
 # %% [markdown] name="paxos-play-task" tags=["play"]
 # ### One proposal
 #
 # Below, p1 wants the value v. A server that proposes a value is a *proposer*. The servers a1, a2 and a3, which vote on
-# proposals, are called *acceptors*. Press play and watch p1 ask the acceptors twice.
+# proposals, are called *acceptors*. p1 gives its attempt a number, called a *ballot*. It first collects the acceptors'
+# promises to reject lower ballots, and then asks them to accept v, which is chosen once a majority has done so. Press
+# play and watch p1 ask the acceptors twice.
 
 # %% name="paxos-play" tags=["play"] done=["any(chosen != none)"] fold=true targets=["*Play*"]
-Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], until=100, title="p1 proposes v")
+one_proposer = paxos.cases.stage(proposers=1)
+one_proposer.staging = Staging(unlabelled=("Promise", "Accepted"))
+Lab(one_proposer, schedule=paxos.cases.CALM.schedule[:1], start=15, until=100, title="p1 proposes v")
 
 # %% [markdown] name="paxos-explain-roles" tags=["explain"]
-# p1 gave its attempt the number 1.p1. Such a number, called a *ballot*, consists of a counter and the proposer's name,
-# so no two are equal. Counters are compared first: 1.p1 is lower than 1.p2, which is lower than 2.p1.
+# p1 used the ballot 1.p1. A ballot consists of a counter and the proposer's name, so no two are equal. Counters are
+# compared first: 1.p1 is lower than 1.p2, which is lower than 2.p1.
 #
 # 1. In *phase 1*, p1 sends `Prepare` with its ballot. An acceptor that knows of no higher ballot replies with a
 #    `Promise`: "I will reject all lower ballots." It also reports the last value it accepted, if any, along with that
@@ -75,8 +79,9 @@ Lab(two_proposers, schedule=case.schedule, until=case.until, start=118,
 
 # %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"] fold=true targets=["*Step*"]
 case = paxos.cases.OWN_MIND
-Lab(paxos.cases.stage(proposer=paxos.variants.OwnValueProposer), schedule=case.schedule, until=case.until, start=118,
-    title="p2 proposes its own value")
+stubborn = paxos.cases.stage(proposer=paxos.variants.OwnValueProposer)
+stubborn.staging = stubborn.staging._replace(unlabelled=("Prepare", "Accepted"))
+Lab(stubborn, schedule=case.schedule, until=case.until, start=118, title="p2 proposes its own value")
 
 # %% [markdown] name="paxos-break-answer" tags=["play"]
 # <details><summary>Answer</summary>
@@ -189,8 +194,9 @@ dslab.verify("paxos-value", value_to_propose, dslab.paxos.steps.proposing, like=
 
 # %% name="paxos-own" tags=["play"] fold=true
 case = paxos.steps_cases.SECOND_ASKS
-Lab(paxos.steps.proposing(value_to_propose, clients=2), schedule=case.schedule, until=case.until,
-    picture="Cluster", title="Your proposers")
+requests = [action for action in case.schedule if action["do"] == "request"]
+Lab(paxos.steps.proposing(value_to_propose, clients=2, latency=10), schedule=requests, start=25,
+    until=case.until, picture="Cluster", title="Your proposers")
 
 # %% [markdown] name="paxos-explain-end" tags=["explain"]
 # ### Does it always terminate?
