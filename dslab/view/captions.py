@@ -70,12 +70,14 @@ class Wording(_Words):
     Attributes:
         tints, subjects, roles: by node.
         message_tints, message_subjects: by type of message.
+        quorums: how many servers each node waits for. Only a lab knows them, because it has to run the node's code.
         picture, to_scale, order, values, hidden_notes, unlabelled, omitted, rejected: as in `Staging`.
     """
 
     tints: Mapping[str, list[str]] = {}
     subjects: Mapping[str, list[str]] = {}
     roles: Mapping[str, str] = {}
+    quorums: Mapping[str, int] = {}
     message_tints: Mapping[str, list[str]] = {}
     message_subjects: Mapping[str, list[str]] = {}
     picture: str | None = None

@@ -7,13 +7,14 @@ because it may end differently there than in the parent.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
 
 from .gloss import Glosses, message_classes, reply_types
 from .scene import Reading
+from .tallies import tallies_of
 from .words import Said
 
 LONG_LIST = 32  # items
@@ -52,7 +53,8 @@ class Table:
         return positions
 
 
-def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, glossed: bool = True) -> bytes:
+def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, glossed: bool = True,
+         quorums: Mapping[str, int] | None = None) -> bytes:
     """The part of a trace from event `first` on.
 
     Args:
@@ -60,6 +62,7 @@ def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, 
         says: {event: (headline, reason)}.
         first: how many events are shared with the parent branch.
         glossed: False leaves out the sentences of messages; `pack_words` has them.
+        quorums: how many servers each node waits for, where that is known.
 
     Returns:
         UTF-8 JSON; static/shared/trace.js decodes it.
@@ -82,6 +85,8 @@ def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, 
         "payloads": payloads.items,
         "says": sentences.items,
     }
+    if tallies := _tallies(reading, quorums or {}, first):
+        whole["tallies"] = tallies
     return _json(whole)
 
 
@@ -91,6 +96,11 @@ def pack_words(reading: Reading, says: dict[int, Said], first: int = 0) -> bytes
     glosses = strings.words(list(map(Glosses(reading).of, records)))
     told = list(map(says.get, range(first, len(reading.events))))
     return _json({"says": told, "g": glosses, "strings": strings.items})
+
+
+def _tallies(reading: Reading, quorums: Mapping[str, int], first: int) -> dict[int, list[dict[str, Any]]]:
+    return {event: [{**tally._asdict(), "text": tally.text} for tally in changed]
+            for event, changed in tallies_of(reading, quorums).items() if event >= first}
 
 
 def _json(value: Any) -> bytes:

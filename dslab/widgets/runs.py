@@ -23,7 +23,7 @@ from dslab.sim.records import with_own_states
 from dslab.sim.schedule import Action, to_us
 from dslab.sim.simulation import Simulation
 from dslab.view import announce, pack, read, shared_prefix, survey
-from dslab.view.captions import node_wording, wording
+from dslab.view.captions import Wording, node_wording, wording
 from dslab.view.dead_end import dead_end
 from dslab.view.history import Chart
 from dslab.view.interleaving import Interleaving, interleaving
@@ -39,6 +39,7 @@ from dslab.view.words import Said
 
 from .branches import Branch, Tree
 from .history import trace_chart
+from .quorums import quorums_of
 
 MOST_EVENTS = 200_000
 LONG = 20_000  # events; a longer run gets its words, verdicts and digest only when they are looked at
@@ -183,11 +184,19 @@ class Run:
                  if v.status == VIOLATED and v.event is not None and v.violation]
         return sorted(found, key=lambda pair: pair[0])
 
+    @cached_property
+    def quorums(self) -> dict[str, int]:
+        return quorums_of(self._properties.system, self.trace.seed)
+
+    def _wording(self) -> Wording:
+        declared = wording(self.trace, self._properties.system)
+        declared.quorums = self.quorums
+        return declared
+
     def lanes(self, beside: str | None) -> dict[str, Any]:
         """Lays the run out as lanes, once. They hold no verdict."""
         if beside not in self._lanes:
-            declared = wording(self.trace, self._properties.system)
-            self._lanes[beside] = _as_text(pack_lanes(self.reading, declared, beside=beside))
+            self._lanes[beside] = _as_text(pack_lanes(self.reading, self._wording(), beside=beside))
         return self._lanes[beside]
 
     @cached_property
@@ -196,8 +205,7 @@ class Run:
         latest = {(violation.index, frozenset(violation.nodes)): (event, violation)
                   for event, violation in self.violations if isinstance(violation.index, (int, str))}
         for event, violation in latest.values():
-            declared = wording(self.trace, self._properties.system)
-            if lanes := pack_disagreement(self.trace, declared, event, violation):
+            if lanes := pack_disagreement(self.trace, self._wording(), event, violation):
                 return {"event": event, "lanes": _as_text(lanes)}
         return None
 
@@ -433,7 +441,7 @@ class Runs:
         if not run.long:
             return description, self._with_words(pack, branch, first)
         if (first,) not in run.packed:
-            run.packed[first,] = pack(run.reading, None, first, glossed=False)
+            run.packed[first,] = pack(run.reading, None, first, glossed=False, quorums=run.quorums)
         return description, run.packed[first,]
 
     def _acts(self, branch: Branch) -> list[tuple[int, str]]:
@@ -469,7 +477,8 @@ class Runs:
             if branch.parent and branch.cause:
                 stations = [station["event"] for station in run.survey["stations"]]
                 says = announce(says, run.reading, branch.id, branch.parent, first, branch.cause, stations)
-            run.packed[key] = packer(run.reading, says, first)
+            options = {"quorums": run.quorums} if packer is pack else {}
+            run.packed[key] = packer(run.reading, says, first, **options)
         return run.packed[key]
 
 

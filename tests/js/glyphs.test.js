@@ -13,14 +13,14 @@ function traceOf(run) {
 const at = (trace, us) => trace.frameAt(trace.eventAt(us), us);
 const view = (trace, frame, id) => glyphs.nodeView(frame.nodes.get(id), frame, trace, trace.spec);
 
-test("a candidate's votes have four states", () => {
+test("a candidate's name tells its tally, and a decision stays in the picture only briefly", () => {
   const trace = traceOf(electionRun());
-  const frame = at(trace, 1_421_000);
-  const { votes, line, name, ring } = view(trace, frame, "n3");
-  assert.deepEqual([...votes.values()], ["lost", "granted", "granted", "pending", "lost"]);
+  const { name, ring } = view(trace, at(trace, 1_421_000), "n3");
   assert.equal(ring, "candidate");
-  assert.match(line, /^candidate, \d of 5 votes$/);
-  assert.match(name, /^n3, candidate, term 4, \d of 5 votes$/);
+  assert.equal(name, "n3, candidate, term 4, for term 4: 2 votes (n3, n2), needs 3");
+  const won = trace.events.tallies.findLastIndex((tallies) => tallies?.[0].status === "reached");
+  const statusAfter = (us) => view(trace, at(trace, trace.time(won) + us), trace.node(won)).tally?.status;
+  assert.deepEqual([statusAfter(0), statusAfter(200_000)], ["reached", undefined]);
 });
 
 test("followers say whom they voted for only while that server stands", () => {

@@ -38,7 +38,7 @@ test("cuts that make no islands are an arrow or scissors", () => {
 test("discs bear names, votes collect above a candidate, and a timer says what it waits for", () => {
   const { all } = election({});
   assert.deepEqual(texts(all(".ds-nt")).slice(0, 5), Object.keys(MAJORITIES));
-  assert.deepEqual([all("[data-node=n3] .ds-pip").length, all(".ds-pip.is-granted").length], [5, 2]);
+  assert.deepEqual(texts(all(".ds-tally[data-of=n3] > g")), ["needs 3 votes", "n3", "n2", ""]);
   assert.deepEqual(texts(all(".ds-label[data-of=n1], .ds-label[data-of=n3]")), ["crashed", "candidate, term 4"]);
   assert.match(all("[data-node=n5] title")[0].textContent, /^n5 has an election timer running/);
 });

@@ -48,8 +48,8 @@ class Cross(TypedDict):
 class Text(TypedDict):
     """The label of a message, or a note on a lane or on a rule. x is its centre and y its top.
 
-    `style` is "" or "fault" for a label, and "state", "fault" or "quiet" for a note. A text that was shortened has
-    all its words as `title`.
+    `style` is "" or "fault" for a label, and "state", "fault", "quiet", "tally" or "refusal" for a note. A text that
+    was shortened has all its words as `title`.
     """
 
     kind: Literal["label", "note"]

@@ -10,6 +10,7 @@ from dslab.sim import Event, MessageRecord, Trace
 from dslab.view.captions import Wording
 from dslab.view.colours import ISLANDS, TERMS
 from dslab.view.scene import STATUS, Reading, Scene, changed_state, ignored, services_of, term_of
+from dslab.view.tallies import Tallies, Tally
 from dslab.view.tints import Tints
 
 from .latencies import TRIGGER_US, Latencies
@@ -67,6 +68,8 @@ class StepReader:
         self._lanes = {lane.node: lane for lane in lanes}
         self._scene = Scene(trace.servers, trace.clients, trace.shown_as, services=services_of(trace), in_place=True)
         self._states, self._tints = States(wording, beside), Tints(run, wording)
+        self._tallies = Tallies(self._records, wording.quorums)
+        self._noted_tallies: dict[str, Tally] = {}  # the latest of each node
         self._notes = NoteFilter(wording.hidden_notes, self._states.tallies)
         self._declares_tints = bool(wording.tints or wording.message_tints)
         self._sender_tints = {server: _nth_tint(place) for place, server in enumerate(trace.servers, 1)}
@@ -91,6 +94,8 @@ class StepReader:
             timer = self._scene.nodes[event.node].timers.get(str(event.detail)) if is_timer and event.node else None
             self._scene.apply(event)
             step = Step(event.id, event.time_us, event.node if event.node in self._lanes else None)
+            for tally in self._tallies.after(event, self._scene) or ():
+                self._note_tally(tally, step)
             if not ignored(event):
                 self._read(event, step)
             while record is not None and (record.sent_event or 0) <= event.id:
@@ -155,6 +160,21 @@ class StepReader:
             result = event.detail["result"]
             step.news = step.caption = (one_line(f"gets {'nothing' if result is None else value_phrase(result)}"),)
             step.tint = self._arrived_tint
+
+    def _note_tally(self, tally: Tally, step: Step) -> None:
+        """Notes each vote and refusal, but of other quorums only the decision. A store's caption already tells that."""
+        node, focus = step.node, self._focus
+        if node is None or "quorum" in self._scene.nodes[node].shown_as or not self._notes.wanted([tally.noun]):
+            return
+        if focus and (node not in focus.nodes or tally.about != f"#{focus.subject}"):
+            return
+        noted = self._noted_tallies.get(node)
+        if noted is None or (noted.noun, noted.about) != (tally.noun, tally.about):
+            noted = tally._replace(counted=(), refusals=())
+        self._noted_tallies[node] = tally
+        if tally.status == "reached" or (tally.noun == "votes" and tally.counted != noted.counted):
+            step.tallies += (one_line(tally.text),)
+        step.refusals += tuple(one_line(f"no: {reason}") for reason in tally.refusals if reason not in noted.refusals)
 
     def _name_timer(self, event: Event, step: Step, timer: list[int] | None) -> None:
         """Names a timer, unless it only sets a node going and the caption and messages show that."""
@@ -264,7 +284,7 @@ class StepReader:
 
     def _deliver(self, message: Message, step: Step) -> None:
         self._losses.pop((message.source, message.target), None)
-        if message.id in self._omitted and not self._notes.wanted(step.news):
+        if message.id in self._omitted and not self._notes.wanted(step.news) and not step.tallies:
             self._routine_sender[step.event] = message.source
             return
         self._omitted.discard(message.id)

@@ -90,6 +90,10 @@ class Shapes:
         ink, ground = LIGHT.tint(mark["tint"])
         if mark["style"] == "state":
             edge = ink
+        elif mark["style"] == "refusal":
+            ink, ground, edge = DANGER, PAPER, ""
+        elif mark["style"] == "tally":
+            ink, ground, edge = INK, PAPER, GOLD
         elif mark["style"] != "fault":
             ground, edge = PAPER, ""
         elif mark["kind"] == "label":

@@ -86,6 +86,8 @@ class Step:
         remark: such as the name of a timer.
         news: the parts of the node's caption that changed. `tint` is its colour.
         drawn_remark, drawn_news: what the picture shows of these two; see notes.py.
+        tallies: notes with the count for a decision, such as "2 votes (n1, n3)".
+        refusals: notes on who is against, and why.
         caption: all of it; None if the node's head stays as it is.
         condition: the faults that now affect the node, such as "paused".
         flying: the messages that leave, and those whose labels change on their way.
@@ -104,6 +106,8 @@ class Step:
     news: tuple[str, ...] = ()
     drawn_remark: str = ""
     drawn_news: tuple[str, ...] = ()
+    tallies: tuple[str, ...] = ()
+    refusals: tuple[str, ...] = ()
     caption: tuple[str, ...] | None = None
     condition: str = ""
     tint: int = 0
@@ -112,6 +116,10 @@ class Step:
     reminder: str = ""
     continues: bool = False
     omitted: int = 0
+
+    @property
+    def has_notes(self) -> bool:
+        return bool(self.fault or self.drawn_remark or self.drawn_news or self.tallies or self.refusals)
 
     @property
     def sends(self) -> bool:

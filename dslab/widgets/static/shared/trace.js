@@ -44,6 +44,7 @@ export function decodeChunk(bytes) {
       detail: e.d.map(payload),
       patch: e.p.map(payload),
       says: e.s.map((index) => (index < 0 ? null : says[index])),
+      tallies: e.t.map((_, i) => raw.tallies?.[raw.first + i] ?? null),
     },
     messages: {
       from: m.f.map(text),

@@ -1,14 +1,14 @@
-// One node of the cluster diagram: a disc that bears its name, with its emblem, votes, timer and badges.
+// One node of the cluster diagram: a disc that bears its name, with its emblem, timer and badges.
 
 import { s, setAttrs, setText, termClass } from "../shared/format.js";
 import { emblemMark } from "./emblems.js";
 import { NODE, arcPath, fix } from "./geometry.js";
-import { badgeMark, nodeMarks, starPath, tally, timerFraction } from "./glyphs.js";
+import { badgeMark, nodeMarks, starPath, timerFraction } from "./glyphs.js";
 import { boldCaptionWidth, boldWidth, shownName } from "./labelboxes.js";
 import { labelNode } from "./partition.js";
 /** @import { NodeView } from "./types.js" */
 
-/** @typedef {{scale: number, hasName: boolean, isSelected: boolean, isNamed: boolean, isPending: boolean}} NodeLook */
+/** @typedef {{scale: number, hasName: boolean, hasTally: boolean, isSelected: boolean, isNamed: boolean, isPending: boolean}} NodeLook */
 /** @typedef {ReturnType<typeof buildNode>} BuiltNode */
 
 const BADGE_ICONS = { skew: "clock", disk: "disk" };
@@ -16,7 +16,6 @@ const NAME_PX = { least: 13, most: 17.5 };
 const TIMER_STEPS = 180; // an arc is drawn anew only when it has moved by one of these
 const CLIENT_HALF = 22;
 const CLIENT_BOX = { x: -CLIENT_HALF, y: -CLIENT_HALF, width: 2 * CLIENT_HALF, height: 2 * CLIENT_HALF, rx: 7 };
-const MOST_PIPS = 12;
 
 /**
  * The elements of one node, around the origin.
@@ -90,7 +89,8 @@ export function paintNode(doc, built, view, look, isLive) {
     parts.emblem.classList.toggle("is-won", isLive);
     built.emblem = view.emblem;
   }
-  parts.marks.replaceChildren(...votePips(doc, view, scale));
+  const stands = view.ring === "candidate" && !view.emblem && !(view.tally && look.hasTally);
+  parts.marks.replaceChildren(...(stands ? [s(doc, "circle", { r: NODE.ring + 4, class: "ds-ring-cand" })] : []));
   built.caption.replaceChildren(
     ...(look.hasName ? nameShapes(doc, view, scale, fill, absence) : []),
     ...cornerMarks(doc, view, look),
@@ -131,27 +131,6 @@ function emblemShapes(doc, { kind, emblem }, growth) {
       ? s(doc, "rect", { x: -half, y: 2 - r, width: 2 * half, height: 2 * r - 4, rx: 11, class: "ds-ring-leader" })
       : s(doc, "circle", { r, class: "ds-ring-leader" });
   return [ring, s(doc, "g", { class: "ds-emblem-place" }, emblemMark(doc, emblem, `translate(0 ${-r - 2.5})`))];
-}
-
-/**
- * A pip for each voter, where the crown will come. Those that are filled come first.
- * @param {Document} doc
- * @param {NodeView} view
- * @param {number} scale
- */
-function votePips(doc, { votes, ring, emblem }, scale) {
-  if (!votes || votes.size > MOST_PIPS) {
-    return ring === "candidate" && !emblem ? [s(doc, "circle", { r: NODE.ring + 4, class: "ds-ring-cand" })] : [];
-  }
-  const { granted, denied, total } = tally(votes);
-  const r = Math.max(4, 3.2 / scale);
-  const far = NODE.ring + r + 4;
-  return Array.from({ length: total }, (_, i) => {
-    const angle = ((i - (total - 1) / 2) * (2 * r + 2.2)) / far;
-    const vote = i < granted ? "granted" : i >= total - denied ? "denied" : "pending";
-    const place = { cx: fix(far * Math.sin(angle)), cy: fix(-far * Math.cos(angle)), r: fix(r) };
-    return s(doc, "circle", { ...place, class: `ds-pip is-${vote}`, "data-vote": vote, "data-mark": "vote" });
-  });
 }
 
 /**

@@ -12,7 +12,7 @@ const SMALL_BOX = "M-11 -6H11V6H-11z";
 const SMALL_MARKS = {        // the path for each class
   timer: { "ds-timer-arc": "M0 -9A9 9 0 0 1 6.4 6.4" }, faulty: { "ds-nf ds-term-0": starPath(11, 8.5) },
   dropped: { "ds-x-drop": "M-6 -6L6 6M6 -6L-6 6" }, client: { "ds-nf ds-term-0": "M-8 -8H8V8H-8z" }, absent: { "ds-nf is-ghost": SMALL_RING },
-  server: { "ds-nf ds-term-0": SMALL_RING }, vote: { "ds-pip is-granted": "M0 -4a4 4 0 1 0 .01 0" },
+  server: { "ds-nf ds-term-0": SMALL_RING }, vote: { "ds-small-seat": SMALL_BOX },
   island: { "ds-small-island ds-tint-0": "M0 -8a11 8 0 1 0 .01 0" },
   link: { "ds-route": "M-12 0H12" }, "one-way": { "ds-route": SMALL_ARROW }, parent: { "ds-ring-leader": SMALL_ARROW }, chain: { "ds-ring-leader": SMALL_ARROW }, leaderless: { "ds-gap": "M-11 0H12" },
   partition: { "ds-small-island ds-tint-1": "M-7 -8a5 8 0 1 0 .01 0", "ds-small-island ds-tint-2": "M7 -8a5 8 0 1 0 .01 0" }, match: { "ds-seg is-on": SMALL_TRIANGLE }, next: { "ds-seg": SMALL_TRIANGLE },

@@ -1,0 +1,208 @@
+// The tally of a server that waits for a quorum: a seat for each server that it needs, and beside it who has refused.
+// dslab/view/tallies.py does the counting.
+
+import { s, setAttrs } from "../shared/format.js";
+import { NODE, fix } from "./geometry.js";
+import { boldCaptionWidth, captionWidth } from "./labelboxes.js";
+/** @import { Box, Place, Scene } from "./types.js" */
+
+/**
+ * @typedef {object} Tally as in tallies.py
+ * @property {string} noun
+ * @property {string} about
+ * @property {string[]} counted
+ * @property {number | null} need
+ * @property {"waiting" | "reached" | "lost"} status
+ * @property {string[]} refusals
+ * @property {string} text
+ */
+/** @typedef {Box & {kind: string, text: string}} TallyPiece */
+
+const TALLY_LINGER_US = 100_000; // how long a decision stays in the picture
+const SEAT = { height: 17, gap: 2, padding: 5, most: 7 };
+const LANE_SEAT_HEIGHT = 14;
+const TOOLS = { left: 220, right: 112, bottom: 40 }; // the buttons in the upper corners
+const CROWN_HALF = 17;
+const MOST_REFUSALS = 4;
+
+/** @type {WeakMap<object, Map<string, number[]>>} for each trace and server, the events that change its tally */
+const tallyEvents = new WeakMap();
+
+/**
+ * The tally that a server has after an event, if any. While `asking`, only votes are counted, because any other
+ * quorum may be the answer to the question.
+ * @param {any} trace
+ * @param {string} id
+ * @param {number} event
+ * @param {boolean} asking
+ * @returns {Tally | null}
+ */
+export function tallyAt(trace, id, event, asking) {
+  const column = trace.events.tallies ?? [];
+  if (!tallyEvents.has(trace)) {
+    const byServer = new Map([...trace.spec.servers, ...(trace.spec.clients ?? [])].map((node) => [node, []]));
+    column.forEach((tallies, i) => tallies && byServer.get(trace.node(i))?.push(i));
+    tallyEvents.set(trace, byServer);
+  }
+  const changes = tallyEvents.get(trace).get(id) ?? [];
+  const latest = changes.findLast((i) => i <= event);
+  if (latest === undefined) return null;
+  const isRecent = trace.time(event) - trace.time(latest) <= TALLY_LINGER_US;
+  /** @type {Tally[]} */
+  const shown = column[latest].filter((tally) => isRecent || tally.status === "waiting");
+  // A phase that has just ended says more than the next one, as long as that has counted nobody.
+  const tally = shown.findLast(({ counted }) => counted.length) ?? shown.at(-1) ?? null;
+  return asking && tally?.noun !== "votes" ? null : tally;
+}
+
+/**
+ * A tally as a screen reader hears it.
+ * @param {Tally} tally
+ */
+export function spokenTally({ text, about, status, refusals }) {
+  const count = status === "lost" ? `lost ${about} with ${text}` : `for ${about}: ${text}`;
+  return [count, ...refusals.map((refusal) => `no: ${refusal}`)].join("; ");
+}
+
+/**
+ * The words that may stand before the seats, from long to short.
+ * @param {Tally} tally
+ */
+function tallyTitles({ noun, about, need, status }) {
+  if (status === "lost") return [`lost ${about}`, "lost"];
+  const what = noun === "copies" ? `copies of ${about}` : noun;
+  return status === "waiting" && need > 1 ? [`needs ${need} ${what}`, `needs ${need} ${noun}`, noun] : [what, noun];
+}
+
+/**
+ * How far words may reach to the left and to the right of a server, between the heights `top` and `bottom`.
+ * @param {Place} place
+ * @param {Scene["layout"]} layout
+ * @param {number} top
+ * @param {number} bottom
+ */
+function roomBeside(place, { places, width }, top, bottom) {
+  const edges = place.y + top < TOOLS.bottom ? TOOLS : { left: 3, right: 3 };
+  let [left, right] = [place.x - edges.left, width - edges.right - place.x];
+  for (const other of places.values()) {
+    const reach = (NODE.ring + 22) * other.scale;
+    if (other === place || other.y + reach < place.y + top || other.y - reach > place.y + bottom) continue;
+    const half = Math.abs(other.x - place.x) / 2 - 2;
+    if (other.x < place.x) left = Math.min(left, half);
+    else right = Math.min(right, half);
+  }
+  return { left, right };
+}
+
+/**
+ * The row of seats above a server. With a crown, the title stands on its left and the seats on its right.
+ * @param {Tally} tally
+ * @param {Place} place
+ * @param {Scene["layout"]} layout
+ * @param {boolean} hasEmblem
+ * @param {boolean} isOnLanes the row must then fit under the buttons, and has no title
+ * @returns {TallyPiece[]}
+ */
+function seatPieces(tally, place, layout, hasEmblem, isOnLanes) {
+  const { counted, need } = tally;
+  const h = isOnLanes ? LANE_SEAT_HEIGHT : SEAT.height;
+  const y = -NODE.ring * place.scale - h - (isOnLanes ? 0 : 3);
+  const { left, right } = roomBeside(place, layout, isOnLanes ? 0 : y, y + h);
+  const gap = hasEmblem ? CROWN_HALF * place.scale + 2 : 0;
+  const seat = Math.max(...["n0", ...counted].map(boldCaptionWidth)) + SEAT.padding;
+  const count = Math.max(need ?? 0, counted.length);
+  const fitsNames = count <= SEAT.most && count * (seat + SEAT.gap) <= (hasEmblem ? right - gap : left + right);
+  const number = need ? `${counted.length}/${need}` : String(counted.length);
+  const texts = fitsNames ? Array.from({ length: count }, (_, i) => counted[i] ?? "") : [number];
+  const w = fitsNames ? seat : boldCaptionWidth(number) + SEAT.padding;
+  const seatsWidth = texts.length * (w + SEAT.gap);
+  const titleRoom = hasEmblem ? left - gap : left + right - seatsWidth;
+  const titles = isOnLanes ? [] : tallyTitles(tally);
+  const title = titles.find((words) => captionWidth(words) + 4 <= titleRoom) ?? "";
+  const titleWidth = title ? captionWidth(title) + 4 : 0;
+  const whole = titleWidth + seatsWidth;
+  const centred = whole <= left + right ? Math.max(-left, Math.min(-whole / 2, right - whole)) : -whole / 2;
+  const start = hasEmblem ? -gap - titleWidth : centred;
+  const first = hasEmblem ? gap : start + titleWidth;
+  const row = { y, h };
+  const seats = texts.map((text, i) => ({
+    ...row,
+    x: first + i * (w + SEAT.gap),
+    w,
+    text,
+    kind: text ? "taken" : "free",
+  }));
+  return title ? [{ ...row, x: start, w: titleWidth, text: title, kind: "title" }, ...seats] : seats;
+}
+
+/**
+ * The refusals, one below the other, on the side of the server that has more room.
+ * @param {Tally} tally
+ * @param {Place} place
+ * @param {Scene["layout"]} layout
+ * @returns {TallyPiece[]}
+ */
+function refusalPieces({ refusals }, place, layout) {
+  const radius = NODE.ring * place.scale;
+  const { left, right } = roomBeside(place, layout, -radius, radius);
+  const room = Math.max(left, right) - radius - 4;
+  const shown = refusals.slice(0, Math.min(MOST_REFUSALS, Math.floor((2 * radius + 4) / (SEAT.height - 1))));
+  return shown.flatMap((refusal, i) => {
+    const wordings = [`no: ${refusal}`, `no: ${refusal.split(" ")[0]}`];
+    const text = wordings.find((words) => captionWidth(words) + 4 <= room);
+    if (!text) return [];
+    const [w, h] = [captionWidth(text) + 4, SEAT.height - 1];
+    const x = right >= left ? radius + 4 : -radius - 4 - w;
+    return [{ x, y: (i - shown.length / 2) * h, w, h, text, kind: "refusal" }];
+  });
+}
+
+/** @type {(doc: Document, piece: TallyPiece) => Element} */
+function tallyShape(doc, { x, y, w, h, text, kind }) {
+  const middle = { x: fix(x + w / 2), y: fix(y + h / 2 + 4.4), "text-anchor": "middle" };
+  return s(
+    doc,
+    "g",
+    { class: `ds-tally-${kind}` },
+    s(doc, "rect", { x: fix(x), y: fix(y), width: fix(w), height: h, rx: 5 }),
+    text && s(doc, "text", { ...middle, class: "ds-t12" }, text),
+  );
+}
+
+/**
+ * Draws the tallies of all servers. Their names tell a screen reader the same.
+ * @param {Document} doc
+ * @param {boolean} isOnLanes the lanes have notes for decisions and refusals, so their heads show only who waits
+ */
+export function createTallyLayer(doc, isOnLanes) {
+  const el = s(doc, "g", { class: "ds-tallies", "aria-hidden": "true" });
+  /** @type {Map<string, TallyPiece[]>} */
+  let drawn = new Map();
+  let look = "";
+
+  /** @param {Pick<Scene, "layout" | "views">} scene */
+  function draw({ layout, views }) {
+    drawn = new Map();
+    for (const [id, { tally, emblem }] of views) {
+      const place = layout.places.get(id);
+      if (!tally || !place || layout.many || (isOnLanes && tally.status !== "waiting")) continue;
+      const refusals = isOnLanes ? [] : refusalPieces(tally, place, layout);
+      drawn.set(id, [...seatPieces(tally, place, layout, Boolean(emblem), isOnLanes), ...refusals]);
+    }
+    const next = JSON.stringify([...drawn].map(([id, pieces]) => [layout.places.get(id), pieces, views.get(id).tally]));
+    if (next === look) return;
+    look = next;
+    el.replaceChildren();
+    for (const [id, pieces] of drawn) {
+      const { x, y } = layout.places.get(id);
+      const g = s(doc, "g", { "data-of": id, "data-mark": "vote" }, ...pieces.map((piece) => tallyShape(doc, piece)));
+      setAttrs(g, { class: `ds-tally is-${views.get(id).tally.status}`, transform: `translate(${fix(x)} ${fix(y)})` });
+      el.append(g);
+    }
+  }
+
+  /** @type {(id: string) => Box[]} */
+  const boxesOf = (id) => drawn.get(id) ?? [];
+
+  return { el, draw, boxesOf };
+}
