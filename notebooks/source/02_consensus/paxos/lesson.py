@@ -13,7 +13,7 @@
 # - *Termination*: every correct server eventually decides.
 
 # %% name="paxos-setup"
-from dslab import Lab, Prediction, Staging, show_without
+from dslab import Lab, Network, Prediction, Staging, show_without
 from dslab.protocols import paxos
 
 # %% [markdown] name="paxos-play-task" tags=["play"]
@@ -195,8 +195,8 @@ dslab.verify("paxos-value", value_to_propose, dslab.paxos.steps.proposing, like=
 # %% name="paxos-own" tags=["play"] fold=true
 case = paxos.steps_cases.SECOND_ASKS
 requests = [action for action in case.schedule if action["do"] == "request"]
-Lab(paxos.steps.proposing(value_to_propose, clients=2, latency=10), schedule=requests, start=25,
-    until=case.until, picture="Cluster", title="Your proposers")
+yours = paxos.steps.proposing(value_to_propose, clients=2).replace(network=Network(latency=10), disk=0)
+Lab(yours, schedule=requests, start=25, until=case.until, picture="Cluster", title="Your proposers")
 
 # %% [markdown] name="paxos-explain-end" tags=["explain"]
 # ### Does it always terminate?
