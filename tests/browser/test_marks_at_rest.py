@@ -6,7 +6,7 @@ import json
 from importlib.resources import files
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Browser, Locator, Page, expect
 
 from dslab import Lab, Trace, at, pbft, raft, show_recording
 
@@ -102,19 +102,25 @@ def test_no_round_of_many_arrows_is_left_standing(page: Page) -> None:
     assert 0 < max(counts) <= 8
 
 
-@pytest.mark.parametrize(
-    ("schedule", "name"),
-    [
-        ([at(300, "crash", node="n1")], "n1 down"),
-        ([at(950, "pause", node="n2")], "n2 paused"),
-        ([at(300, "partition", groups=[["n1"], ["n2", "n3"]])], "partition"),
-        ([at(300, "crash", node="n1"), at(400, "pause", node="n2")], "faults"),
-    ],
-)
-def test_the_hatching_on_the_timeline_is_named(page: Page, schedule: list, name: str) -> None:
-    on_a_laptop(page, Lab(raft.cluster(3), seed=1, schedule=schedule, until=1000, details=False))
-    expect(page.locator(".ds-fault-name")).to_have_text(name)
-    assert overflow(page.locator(".ds-fault-name text"), page.locator(".ds-time-svg")) < 0
+@pytest.mark.parametrize("gesture", ["hover", "key", "tap"])
+def test_a_fault_on_the_timeline_is_named_on_demand(browser: Browser, gesture: str) -> None:
+    with browser.new_context(has_touch=gesture == "tap") as context:
+        page = context.new_page()
+        on_a_laptop(page, Lab(raft.cluster(3), seed=1, schedule=[at(300, "crash", node="n1")], start=600, until=1000,
+                              details=False))
+        expect(page.locator(".ds-fault-line")).to_have_count(1)
+        button = page.locator(".ds-fault-button")
+        read_tip = "el => getComputedStyle(el, '::after').content"
+        assert button.evaluate(read_tip) == "none"
+        if gesture == "tap":
+            button.tap()
+            expect(page.locator(".ds-fault-form b:visible")).to_have_text("n1 down")
+            return
+        if gesture == "hover":
+            button.hover()
+        else:
+            page.get_by_role("slider", name="Time").press("Tab")
+        assert button.evaluate(read_tip) == '"n1 down"'
 
 
 def test_a_long_run_offers_the_way_back_and_its_time_fits(page: Page, axe) -> None:
