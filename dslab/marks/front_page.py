@@ -19,6 +19,7 @@ from dslab.marks.export_record import COPIES, FILE, Export
 from dslab.marks.file_names import file_names
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.class_holds import is_placeholder
+from dslab.marks.holds.doubt_kinds import FLAGS, KINDS, Effect
 from dslab.marks.holds.doubt_list import STYLE, Reason, reasons_of, resemblances, without_held_sums
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Excused, Final, Held, Outcome, mark_in
@@ -181,10 +182,13 @@ def _about_files(folder: Path, rows: Sequence[Data]) -> Iterator[Doubt]:
 def _odd_rows(folder: Path, rows: list[Data], names: DisplayNames) -> list[Data]:
     """Returns the hand-ins in integrity.csv with its texts. Only that file has the lines on similar code."""
     texts = defaultdict(list)
-    with suppress(GradebookError, ValueError):
-        for name, _, _, text in read_rows(folder / "integrity.csv")[1:]:
-            texts[name].append(names.in_text(text))
     by_name = {row.get("name"): row for row in rows}
+    with suppress(GradebookError, ValueError):
+        for name, kind, _, text in read_rows(folder / "integrity.csv")[1:]:
+            is_final = by_name.get(name, {}).get("state") == "final"
+            can_hold = KINDS[FLAGS.get(kind, "flag")].effect is Effect.HOLD
+            if not (is_final and can_hold):  # otherwise its hold is settled, or could not have changed the mark
+                texts[name].append(names.in_text(text))
     odd = [by_name.get(name, {"label": name}) | {"oddities": oddities} for name, oddities in texts.items()]
     return [row for row in odd if "problem" not in row]
 

@@ -168,6 +168,19 @@ def test_the_printed_rules_work_when_they_are_pasted(capsys):
     assert export() == {"a": "7", "b": "16"}
 
 
+def test_a_settled_hold_no_longer_asks_for_attention_on_the_front_page():
+    grade(hand_in("a", 9, 0, **UNCHECKED), hand_in("b", 9, 0, **UNCHECKED))
+    canvas("a", "b")
+    assert export() == {}
+    assert "2 hand-ins with something unusual" in Path("hw/index.html").read_text("utf-8")
+    decide("hw", "unchecked", student="a")
+    assert export() == {"a": "9"}
+    assert "1 hand-in with something unusual" in Path("hw/index.html").read_text("utf-8")
+    decide("hw", "unchecked")
+    assert export() == {"a": "9", "b": "9"}
+    assert "Nothing needs your attention" in Path("hw/index.html").read_text("utf-8")
+
+
 @pytest.mark.slow
 def test_a_decision_needs_neither_a_semester_file_nor_a_class_list(week):
     Path("semester.toml").unlink()
