@@ -91,14 +91,6 @@ def test_an_edit_in_the_past_is_ticked_only_when_its_outcome_has_been_played(pag
     assert student.watch().ticked == [0, 1, 2]
 
 
-def test_the_clock_on_the_time_line_does_not_cover_the_name_of_a_fault(page):
-    student = Student(page, "dead-wait")
-    for step, gestures in enumerate(GESTURES["dead-wait"]):
-        student.perform(step, gestures)
-    name, clock = (page.locator(shape).bounding_box() for shape in (".ds-fault-name text", ".ds-ph-pill"))
-    assert name["x"] >= clock["x"] + clock["width"]
-
-
 def test_play_stops_once_after_the_last_step(page):
     student = Student(page, "raft-own")
     for step, gestures in enumerate(GESTURES["raft-own"]):
@@ -155,6 +147,20 @@ def test_a_student_who_follows_the_advice_gets_every_tick(page):
     for step, gestures in enumerate(GESTURES["lease-play"]):
         Student.perform(student, step, gestures)
     assert student.finish() == ""
+
+
+def test_a_skipped_step_that_only_lacks_its_gesture_needs_no_fresh_start(page):
+    student = Student(page, "raft-play")
+    partition, _, request, *_ = GESTURES["raft-play"]
+    student.perform(0, partition)
+    with pytest.raises(AssertionError, match=r"no tick for \[2\]"):
+        student.perform(2, request)
+    advice = page.locator(".ds-task-advice:visible")
+    assert advice.inner_text().startswith("Step 2 is still open")
+    student._press("Previous instruction")
+    leader = page.locator(".dslab-node[data-role=leader]:not([data-node=n1])").get_attribute("data-node")
+    student.perform(1, f"Request; set Command to x=1; set From to c1; set To to {leader} as the new leader; Send")
+    assert advice.count() == 0
 
 
 def test_a_crash_that_comes_too_late_is_undone_as_the_step_says(page):

@@ -152,12 +152,14 @@ export function createRow(root, steps, place, conditions = [], targets = []) {
   }
 
   // A reader who did not wait for a step learns how to make up for it.
-  function missed(behind) {
+  function missed(behind, canBeFinished = (_step) => false) {
     const step = behind.find((k) => k >= firstStep && !place.done.has(k));
     if (step === missedStep) return;
     missedStep = step;
     if (step === undefined) return advice.remove();
-    advice.textContent = `Step ${step + 1} was not finished. Press “Start over”, and wait for each tick.`;
+    advice.textContent = canBeFinished(step)
+      ? `Step ${step + 1} is still open. Do what it asks, or press “Start over” if it is too late for that.`
+      : `Step ${step + 1} was not finished. Press “Start over”, and wait for each tick.`;
     row.append(advice);
     if (isShown()) row.dispatchEvent(new CustomEvent("dslab-say", { bubbles: true, detail: advice.textContent }));
   }

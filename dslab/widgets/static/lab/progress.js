@@ -58,6 +58,13 @@ function foreseeStep(condition, spec) {
   return ({ trace, branch }) => follow({ trace, branch, cursor: { event: trace.n - 1, time_us: Number.MAX_SAFE_INTEGER } });
 }
 
+/** Whether play alone would bring a step as far as a gesture that the reader has not made. A deadline may be over. */
+function awaitsGesture(condition, { store, spec }) {
+  const stages = condition.split(" then ");
+  const stuck = stages.find((_, i) => !foreseeStep(stages.slice(0, i + 1).join(" then "), spec)(store));
+  return Boolean(stuck?.startsWith("did(")) && !/\bat\s*</.test(stuck);
+}
+
 /** Returns when the failure that a step asks for happens, if it is already over at `us`. */
 function missedFailureUs(condition, { store, spec }, us) {
   const done = foreseeStep(condition, spec)(store);
@@ -147,6 +154,9 @@ export function createProgress(root, { store, spec }) {
     return [...open].filter(([step, followers]) => isMissed(step, followers)).map(([step]) => step);
   }
 
+  /** Whether a missed step only lacks a gesture. One that hit the wrong target has changed the run for good. */
+  const canBeFinished = (step) => !open.get(step).isMistaken(store) && awaitsGesture(task.conditions[step], { store, spec });
+
   return {
     /** Where play should stop, because a step is done there and the reader has not begun a later one. Reading ahead begins none. */
     stop() {
@@ -192,7 +202,7 @@ export function createProgress(root, { store, spec }) {
       }
       if (!task || store.asking) return;
       missed = missedSteps();
-      task.missed?.(missed);
+      task.missed?.(missed, canBeFinished);
     },
   };
 }
