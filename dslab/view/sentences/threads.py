@@ -113,7 +113,19 @@ def _ending(run: Interleaving) -> Said | None:
         return say(f"{_code(cell)} ends up as {_code(last.cells[cell])}, not {_code(run.ends[cell])}",
                    next(lost, final))
     ended = "All threads finished"
-    return say((f"{ended} with {_values(run)}", ended) if run.ends else ended, final)
+    return say((f"{ended} with {_values(run)}", ended) if run.ends else ended, _builds_on(run, step) or final)
+
+
+def _builds_on(run: Interleaving, step: int) -> str:
+    """Says why a write loses nothing, if its thread had read what another thread wrote."""
+    read = run.read_before(step) if step else None
+    if read is None or _overwrites(run, step):
+        return ""
+    reader, cell = run.moments[step].thread, run.moments[step].did[1]
+    writers = [moment.thread for moment in run.moments[1:read] if tuple(moment.did[:2]) == ("write", cell)]
+    if not writers or writers[-1] == reader:
+        return ""
+    return f"{reader} read {_code(cell)} only after {writers[-1]} had written it."
 
 
 def _overwrites(run: Interleaving, step: int, soon: bool = False) -> Said | None:

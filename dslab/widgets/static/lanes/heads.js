@@ -10,7 +10,7 @@ import { laneLines, laneLook } from "./shapes.js";
 /** @import { Frame, Side, StageSize } from "../stage/types.js" */
 /** @import { LaneFit } from "./types.js" */
 
-const LANE_HEAD = { scale: 0.68, crown: 50, tools: 38, smallTools: 26 };
+const LANE_HEAD = { scale: 0.68, wordScale: 0.8, crown: 50, tools: 38, smallTools: 26 };
 
 /** @typedef {ReturnType<typeof laneHeadRow>} HeadRow */
 
@@ -21,7 +21,8 @@ const LANE_HEAD = { scale: 0.68, crown: 50, tools: 38, smallTools: 26 };
  * @param {Record<string, any>} spec
  */
 export function laneHeadRow({ xOf, zoom, width, height }, { guided, bare }, spec) {
-  const scale = LANE_HEAD.scale / Math.sqrt(Math.min(1, zoom));
+  const hasWords = spec.servers.some((id) => /^\p{L}{3,}$/u.test(id)); // a name such as Cem needs a larger disc than n1
+  const scale = (hasWords ? LANE_HEAD.wordScale : LANE_HEAD.scale) / Math.sqrt(Math.min(1, zoom));
   const tools = bare ? LANE_HEAD.smallTools : LANE_HEAD.tools;
   const y = (guided ? 4 : tools / zoom) + LANE_HEAD.crown * scale;
   const places = new Map([...xOf].map(([id, x]) => [id, { x, y, scale }]));

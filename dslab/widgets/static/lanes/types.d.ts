@@ -42,6 +42,8 @@ export interface LaneMark {
   text?: string;
   /** The whole of words that were shortened. */
   title?: string;
+  /** A state that a later one does not tone down. */
+  stays_bold?: boolean;
 }
 
 /** The height at which an event is drawn. A change of the network has no node. */

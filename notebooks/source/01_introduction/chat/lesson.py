@@ -30,7 +30,7 @@ from dslab.protocols import chat
 # 2. Watch the messages arrive. In which order does each peer see them?
 
 # %% name="chat-play" tags=["play"] done=["did('delay' where source == 'Ada' and target == 'Cem')", "did('delay' where source == 'Ada' and target == 'Cem') then end"] fold=true targets=["Ada>Cem", ""]
-system = chat.cluster()
+system = chat.cluster(script=chat.LUNCH)
 system.staging = Staging(order=("Ben", "Ada", "Cem"))
 Lab(system, start=118, title="In the order of arrival")
 
@@ -46,7 +46,7 @@ Lab(system, start=118, title="In the order of arrival")
 # 2. Watch the run to the end and compare the windows.
 
 # %% name="chat-server" tags=["play"] done=["did('delay')", "did('delay') then end"] fold=true
-Lab(chat.cluster(chat.ByServer), start=118, picture="Cluster", tab="Chat", title="With a server")
+Lab(chat.cluster(chat.ByServer), start=130, picture="Cluster", tab="Chat", title="With a server")
 
 # %% [markdown] name="chat-predict-task" tags=["predict"]
 # With a server, all windows show the same order once every message has arrived. However, each message has to travel via
@@ -58,7 +58,9 @@ Lab(chat.cluster(chat.ByServer), start=118, picture="Cluster", tab="Chat", title
 # windows sort messages by these times. Make your prediction, then press play.
 
 # %% name="chat-predict" tags=["predict"] fold=true
-Lab(chat.cluster(chat.ByTime), schedule=chat.cases.SLOW_CLOCK, predict=Prediction(**chat.questions.SLOW_CLOCK),
+system = chat.cluster(chat.ByTime, script=chat.LUNCH)
+system.staging = Staging(labels={"Line": "“{text}”"})
+Lab(system, schedule=chat.cases.SLOW_CLOCK, start=125, predict=Prediction(**chat.questions.SLOW_CLOCK),
     hide_properties=True, picture="Cluster", tab="Chat", title="Ben's clock is behind")
 
 # %% [markdown] name="chat-before" tags=["explain"]
@@ -78,7 +80,7 @@ Lab(chat.cluster(chat.ByTime), schedule=chat.cases.SLOW_CLOCK, predict=Predictio
 # second, which is what `nx.has_path` looks for.
 
 # %% name="chat-graph" tags=["explain"]
-trace = simulate(chat.cluster(), seed=1)  # the first lab, without your delay
+trace = simulate(chat.cluster(), seed=1)  # the first lab without your delay, and with a "Hello" from Cem
 graph = happened_before(trace)
 
 lunch = chat.writes(trace, "Lunch?")

@@ -39,7 +39,7 @@ from dslab.protocols import chat
 # 4. Click Cem and choose *Crash*. Who can still chat?
 
 # %% name="nines-chat" tags=["play"] done=["end then not had('crash')", "did('crash', 'Server') then end", "", "did('crash', 'Cem') and not 'Server' in side('Cem') then end"] targets=["*Play*", "*Start over*; Server", "", "Cem"]
-Lab(chat.cluster(chat.ByServer), start=118, hide_properties=True,
+Lab(chat.cluster(chat.ByServer, script=chat.LUNCH), start=125, hide_properties=True,
     picture="Cluster", tab="Chat", title="Three friends chat")
 
 # %% [markdown] name="nines-chat-answer" tags=["explain"]
