@@ -224,9 +224,15 @@ SHOPPING = [
     _at(100, "request", client="c1", command="cart+milk", to="n1"),
     _at(300, "request", client="c2", command="cart+bread", to="n3"),
     _at(500, "heal"),
-    _at(600, "request", client="c3", command="cart", to="n2"),
-    _at(700, "request", client="c3", command="cart", to="n3"),
-    _at(800, "request", client="c3", command="cart", to="n2"),
+    _at(520, "request", client="c3", command="cart", to="n2"),
+    _at(600, "request", client="c3", command="cart", to="n3"),
+    _at(870, "request", client="c3", command="cart", to="n2"),  # so late that the final carts have room for a label
+]
+
+SIMULTANEOUS_SHOPPING = [  # c1 and c2 fill the same empty cart, and then c1 looks for its milk
+    _asks(10, "c1", "cart+milk", "n1"),
+    _asks(12, "c2", "cart+bread", "n3"),
+    _asks(305, "c1", "cart", "n1"),
 ]
 
 SLOW_WRITE = [

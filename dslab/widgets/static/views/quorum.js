@@ -47,6 +47,8 @@ function paintHoldings(pen, { store, spec }, frame, now) {
   storesOf(spec).forEach((id, row) => {
     const [top, height] = [24 + row * pitch, pitch - 10];
     pen.text(pen.left, top + height / 2 + 4, id, "ds-b");
+    // Without this line, a row would be blank until its first value.
+    pen.line(`M${x(0)} ${top + height / 2}H${pen.right}`, "ds-time-grid");
     for (const period of periods(({ held }) => held[row])) {
       const share = height / period.value.length;
       period.value.forEach((value, k) => box(period, top + k * share, share, `ds-held ${tintClasses(valueTint(store.trace, declaredText(value)))}`, declaredText(value)));
