@@ -280,7 +280,14 @@ CLAIMS = {
         and obstacle(t, why)
         and named(t, why)[0] not in participants(t)
     ),
-    r"Participants that voted yes are in doubt until they learn the decision\.": lambda t: any(
+    r"Both accounts are blocked\.": lambda t: (
+        [t.get(name, "state") for name in participants(t)] == ["prepared"] * 2 and t.running() == participants(t)
+    ),
+    r"The accounts hold (\S+) \+ (\S+) = (\S+) euros\.": lambda t, first, second, total: (
+        [t.get(name, "balance") for name in participants(t)] == [float(first), float(second)]
+        and float(first) + float(second) == float(total)
+    ),
+    r"Participants that voted yes must wait for the decision\.": lambda t: any(
         t.get(name, "state") == "prepared" for name in participants(t)
     ),
 }

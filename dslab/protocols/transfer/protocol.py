@@ -112,9 +112,10 @@ class Participant(Node):
     durable = {"balance": BALANCE, "state": "new"}
     shows = ("state", "balance")
     shown_as = ("transfer",)
-    caption: ClassVar[str | tuple[str, ...]] = "{state}, {balance} euros"
+    # Between commas, lanes would name only the part that changes, but an unchanged balance is often the point.
+    caption: ClassVar[str | tuple[str, ...]] = "{state}: {balance} euros"
     tint = Coordinator.tint
-    staging = Staging(role={PAYER: "payer", PAYEE: "payee"})
+    staging = Staging(role={PAYER: "Ada", PAYEE: "Ben"})
     balance: int
     state: str
 

@@ -9,8 +9,6 @@ class Impatient(Patient):
     """A faulty account that aborts on its own if the decision is late after its yes vote, instead of waiting for it."""
 
     catalogue = "T17"
-    # Lanes name only what changes, and here the unchanged balance is the point.
-    caption = ("{state=aborted?}aborted with {balance} euros", "{state}, {balance} euros")
 
     def inquire(self) -> None:
         if self.state == "prepared":

@@ -60,4 +60,4 @@ def commit_situation(scene: Scene, nodes: list[str], coordinator: str) -> str | 
         if why := scene.obstacle(coordinator, name) if scene.is_up(coordinator) else scene.condition(coordinator):
             blocked = [name] if scene.is_up(coordinator) else waiting[:3]
             return f"{listed(blocked)} voted yes and must wait for the decision, but {why}."
-    return "Participants that voted yes are in doubt until they learn the decision." if waiting else None
+    return "Participants that voted yes must wait for the decision." if waiting else None

@@ -18,6 +18,7 @@ class Transfers(SoleTeller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self._agreed: set[str] = set()  # the accounts whose yes has reached the coordinator
+        self._has_asked_in_vain = False  # an account has asked a coordinator that is still down
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         me, state, changed = node.id, str(node.state["state"]), changed_state(event)
@@ -42,6 +43,7 @@ class Transfers(SoleTeller):
             return turning(say(f"{me} asks the accounts to vote", self.facts.sends(event, me)), "asks for votes")
         if sent and sent.type == "Ask":
             why = self.scene.silence(me, sent.target)
+            self._has_asked_in_vain = self.scene.nodes[sent.target].status == "crashed"
             said = say(
                 f"{me} asks {sent.target} for the decision",
                 f"It is {state} and cannot get a reply while {why}." if why else f"It is {state} and keeps waiting.",
@@ -90,10 +92,9 @@ class Transfers(SoleTeller):
         elif event.kind == "timer" and event.detail == "votes":
             said = say(said[0], "Not all votes have arrived in time.")
         elif event.kind == "timer" and was == "prepared":
-            said = say(
-                f"{me} stops waiting and {DECIDES[str(state)]} on its own",
-                "It voted yes and does not know the decision.",
-            )
+            doubt = "It voted yes and does not know the decision."
+            total = f"The accounts total {sum(self._balances())} euros."
+            said = say(f"{me} stops waiting and {DECIDES[str(state)]} on its own", (f"{doubt} {total}", doubt))
         elif state == "committed" and "yes" in got:
             lacking = [name for name in self.nodes if name != me and name not in self._agreed]
             said = say(said[0], f"But it has no yes from {listed(lacking)}." if lacking else "Every account voted yes.")
@@ -104,5 +105,23 @@ class Transfers(SoleTeller):
         return turning(said, "decides", me, state, major=True, why=True)
 
     def tell_situation(self) -> str | None:
-        coordinators = [name for name in self.nodes if "balance" not in self.scene.nodes[name].state]
-        return commit_situation(self.scene, self.nodes, coordinators[0]) if coordinators else None
+        states = {name: self.scene.nodes[name].state.get("state") for name in self._accounts()}
+        coordinators = [name for name in self.nodes if name not in states]
+        situation = commit_situation(self.scene, self.nodes, coordinators[0]) if coordinators else None
+        if situation is None:
+            return None
+        if all(str(state) in DECIDES for state in states.values()):
+            balances = self._balances()
+            terms = " + ".join(map(str, balances))
+            return f"{situation} The accounts hold {terms} = {sum(balances)} euros."
+        self._has_asked_in_vain &= self.scene.nodes[coordinators[0]].status == "crashed"
+        are_all_waiting = all(state == "prepared" and self.scene.is_up(name) for name, state in states.items())
+        if self._has_asked_in_vain and are_all_waiting:
+            return f"Both accounts are blocked. {situation}"
+        return situation
+
+    def _accounts(self) -> list[str]:
+        return [name for name in self.nodes if "balance" in self.scene.nodes[name].state]
+
+    def _balances(self) -> list[int]:
+        return [self.scene.nodes[name].state["balance"] for name in self._accounts()]

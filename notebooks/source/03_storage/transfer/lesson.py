@@ -29,7 +29,7 @@ from dslab.protocols import transfer
 # %% name="transfer-play" tags=["play"]
 amount = 30  # each account has 100
 
-Lab(transfer.bank(amount=amount), until=200, title="A transfer")
+Lab(transfer.bank(amount=amount), start=20, until=200, title="A transfer")
 
 # %% [markdown] name="transfer-predict-task" tags=["predict"]
 # A single "no" aborts the transfer, so a majority is not enough here.
@@ -238,7 +238,7 @@ Lab(transfer.bank(Account), start=44, until=300, title="Your accounts")
 # %% name="transfer-own" tags=["play"] done=["n1.status == 'crashed' and n2.state == 'prepared' and n3.state == 'prepared' then wait 100 then n2.state == 'prepared' and n3.state == 'prepared'"]
 crash_at = 60  # ms
 
-Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], until=500, title="Your bank")
+Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], start=20, until=500, title="Your bank")
 
 # %% [markdown] name="transfer-isolation" tags=["explain"]
 # <details><summary>Answer</summary>
