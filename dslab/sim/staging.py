@@ -9,7 +9,7 @@ from .errors import NodeError
 
 Texts = str | tuple[str, ...]
 DECLARATIONS = ("tint", "subject", "staging")
-LANE_FILTERS = ("hidden_notes", "unlabelled", "omitted", "rejected")
+LANE_FILTERS = ("hidden_notes", "unlabelled", "omitted", "rejected", "bold_notes")
 
 
 class Staging(NamedTuple):
@@ -36,6 +36,7 @@ class Staging(NamedTuple):
             too. Such a message is still drawn if it causes a note or a fault affects it.
         rejected: the message types that a node may reject without replying. If such a message has no effect, the lane
             shows "rejects".
+        bold_notes: the opening words of states that stay bold on the lanes after the node's state has changed again.
 
     Example:
         >>> from dslab import Node, Staging
@@ -55,6 +56,7 @@ class Staging(NamedTuple):
     unlabelled: tuple[str, ...] | None = None
     omitted: tuple[str, ...] | None = None
     rejected: tuple[str, ...] | None = None
+    bold_notes: tuple[str, ...] | None = None
 
 
 def staging_of(*classes: type, system: object = None) -> Staging:

@@ -71,7 +71,7 @@ class Wording(_Words):
         tints, subjects, roles: by node.
         message_tints, message_subjects: by type of message.
         quorums: how many servers each node waits for. Only a lab knows them, because it has to run the node's code.
-        picture, to_scale, order, values, hidden_notes, unlabelled, omitted, rejected: as in `Staging`.
+        picture, to_scale, order, values, hidden_notes, unlabelled, omitted, rejected, bold_notes: as in `Staging`.
     """
 
     tints: Mapping[str, list[str]] = {}
@@ -88,6 +88,7 @@ class Wording(_Words):
     unlabelled: Sequence[str] = ()
     omitted: Sequence[str] = ()
     rejected: Sequence[str] = ()
+    bold_notes: Sequence[str] = ()
 
     def as_spec(self) -> dict[str, Any]:
         """Returns what the browser needs of the declarations."""
@@ -172,6 +173,7 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     found.values = [str(value) for value in staging.values or ()]
     found.hidden_notes, found.rejected = staging.hidden_notes or (), staging.rejected or ()
     found.unlabelled, found.omitted = staging.unlabelled or (), staging.omitted or ()
+    found.bold_notes = staging.bold_notes or ()
     found.order = [node for node in dict.fromkeys(staging.order or ()) if node in classes]
     return found
 

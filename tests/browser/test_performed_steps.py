@@ -159,7 +159,9 @@ def test_a_skipped_step_that_only_lacks_its_gesture_needs_no_fresh_start(page):
     assert advice.inner_text().startswith("Step 2 is still open")
     student._press("Previous instruction")
     leader = page.locator(".dslab-node[data-role=leader]:not([data-node=n1])").get_attribute("data-node")
-    student.perform(1, f"Request; set Command to x=1; set From to c1; set To to {leader} as the new leader; Send")
+    gestures = f"Request; set Command to x=1; set From to c1; set To to {leader} as the new leader; Send"
+    BriskStudent.perform(student, 1, gestures)
+    assert student.watch(step=1).ticked == [0, 1, 2]
     assert advice.count() == 0
 
 

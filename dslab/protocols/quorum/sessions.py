@@ -11,6 +11,7 @@ from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.quorum.coordinator import HOLDS, REQUEST_LABEL
 from dslab.sim import message, title, violation
 from dslab.sim.client import RETRY_MS
+from dslab.sim.staging import Staging
 
 from . import protocol as quorum
 from .properties import EVENTUALLY, one_value_per_version
@@ -54,6 +55,7 @@ class Server(quorum.Replica):
     tries = None
     # It counts no quorum, because a read may wait for more than R answers.
     caption = (*("{reads.~.state=going?}delays a read, " + holds for holds in HOLDS), *HOLDS)
+    staging = Staging(bold_notes=("delays a read",))
 
     def forget(self):
         super().forget()

@@ -49,7 +49,8 @@ class Text(TypedDict):
     """The label of a message, or a note on a lane or on a rule. x is its centre and y its top.
 
     `style` is "" or "fault" for a label, and "state", "fault", "quiet", "tally" or "refusal" for a note. A text that
-    was shortened has all its words as `title`.
+    was shortened has all its words as `title`. A calm lab tones down a state once its lane has a later one, unless it
+    `stays_bold`.
     """
 
     kind: Literal["label", "note"]
@@ -64,6 +65,7 @@ class Text(TypedDict):
     tint: int
     style: str
     title: NotRequired[str]
+    stays_bold: NotRequired[bool]
 
 
 def text_mark(kind: Literal["label", "note"], event: int, plate: Plate, box: Box, tint: int, style: str) -> Text:

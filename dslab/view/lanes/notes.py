@@ -19,9 +19,11 @@ class NoteFilter:
     Args:
         hidden: the beginnings of notes that are never drawn; see `Staging.hidden_notes`.
         tallies: the notes that only count something. The caller adds to them as it reads on.
+        bold: the beginnings of states that stay bold; see `Staging.bold_notes`.
     """
 
-    def __init__(self, hidden: Sequence[str], tallies: Container[str]) -> None:
+    def __init__(self, hidden: Sequence[str], tallies: Container[str], bold: Sequence[str] = ()) -> None:
+        self._bold = tuple(bold)
         self._hidden, self._tallies = tuple(hidden), tallies
         self._named_timers: defaultdict[str | None, set[str]] = defaultdict(set)
         self._labels: dict[str | None, str] = {}  # of the latest arrow that reached each lane
@@ -31,7 +33,7 @@ class NoteFilter:
         return tuple(part for part in parts if part not in self._tallies and not part.startswith(self._hidden))
 
     def apply(self, event: Event, step: Step, role: str) -> None:
-        """Fills in the step's `drawn_news` and `drawn_remark`. `role` is the word under its lane's head."""
+        """Fills in the step's `drawn_news`, `drawn_remark` and `stays_bold`. `role` is the word under its head."""
         if event.kind == "invoke":  # a new request or a fault begins a new story, whose timers are named again
             self._named_timers.clear()
         elif step.fault:
@@ -48,6 +50,9 @@ class NoteFilter:
             label = self._labels.get(step.node, "") if step.arrival or event.kind == "complete" else ""
             repeats = (role, label, f"gets {label}")
             step.drawn_news = tuple(part for part in self.wanted(step.news) if part not in repeats)
+            # A later state does not outdate a client's result, or what a server had left after a crash.
+            is_outcome = event.kind in ("complete", "restart")
+            step.stays_bold = is_outcome or any(part.startswith(self._bold) for part in step.drawn_news)
 
 
 def _is_blank_start(event: Event, step: Step) -> bool:

@@ -70,7 +70,7 @@ class StepReader:
         self._states, self._tints = States(wording, beside), Tints(run, wording)
         self._tallies = Tallies(self._records, wording.quorums)
         self._noted_tallies: dict[str, Tally] = {}  # the latest of each node
-        self._notes = NoteFilter(wording.hidden_notes, self._states.tallies)
+        self._notes = NoteFilter(wording.hidden_notes, self._states.tallies, wording.bold_notes)
         self._declares_tints = bool(wording.tints or wording.message_tints)
         self._sender_tints = {server: _nth_tint(place) for place, server in enumerate(trace.servers, 1)}
         self._latencies = Latencies(trace)

@@ -86,6 +86,7 @@ class Step:
         remark: such as the name of a timer.
         news: the parts of the node's caption that changed. `tint` is its colour.
         drawn_remark, drawn_news: what the picture shows of these two; see notes.py.
+        stays_bold: whether `drawn_news` stays bold after the node's next state.
         tallies: notes with the count for a decision, such as "2 votes (n1, n3)".
         refusals: notes on who is against, and why.
         caption: all of it; None if the node's head stays as it is.
@@ -106,6 +107,7 @@ class Step:
     news: tuple[str, ...] = ()
     drawn_remark: str = ""
     drawn_news: tuple[str, ...] = ()
+    stays_bold: bool = False
     tallies: tuple[str, ...] = ()
     refusals: tuple[str, ...] = ()
     caption: tuple[str, ...] | None = None

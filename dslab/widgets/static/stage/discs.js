@@ -13,6 +13,7 @@ import { labelNode } from "./partition.js";
 
 const BADGE_ICONS = { skew: "clock", disk: "disk" };
 const NAME_PX = { least: 13, most: 17.5 };
+const SLIM_PLATE_HALF = 9;
 const TIMER_STEPS = 180; // an arc is drawn anew only when it has moved by one of these
 const CLIENT_HALF = 22;
 const CLIENT_BOX = { x: -CLIENT_HALF, y: -CLIENT_HALF, width: 2 * CLIENT_HALF, height: 2 * CLIENT_HALF, rx: 7 };
@@ -134,14 +135,14 @@ function emblemShapes(doc, { kind, emblem }, growth) {
 }
 
 /**
- * The name, as large as the disc allows. One that is too long for the disc gets a plate across it.
+ * The name, as large as the disc allows. If it is too long for the disc, a plate widens the disc to a pill.
  * @param {Document} doc
  * @param {NodeView} view
  * @param {number} scale
  * @param {string} fill
  * @param {string} absence
  */
-function nameShapes(doc, { id, kind }, scale, fill, absence) {
+function nameShapes(doc, { id, kind, traitor }, scale, fill, absence) {
   const name = shownName(id);
   const fitting = (12 * (2 * NODE.body * scale - 5)) / boldWidth(name);
   const size = Math.max(NAME_PX.least, Math.min(NAME_PX.most * scale, 0.92 * fitting));
@@ -153,11 +154,11 @@ function nameShapes(doc, { id, kind }, scale, fill, absence) {
     name,
   );
   if (kind === "client" || fitting >= NAME_PX.least - 2) return [text];
-  const w = boldCaptionWidth(name) + 8;
-  return [
-    s(doc, "rect", { x: fix(-w / 2), y: -9, width: fix(w), height: 18, rx: 9, class: `ds-plate ${fill}${absence}` }),
-    text,
-  ];
+  const r = NODE.body * scale;
+  const w = Math.max(2 * r, boldCaptionWidth(name) + 10);
+  const half = traitor ? SLIM_PLATE_HALF : Math.max(SLIM_PLATE_HALF, r); // a traitor's spikes must stay in sight
+  const box = { x: fix(-w / 2), y: fix(-half), width: fix(w), height: fix(2 * half), rx: fix(half) };
+  return [s(doc, "rect", { ...box, class: `ds-plate ${fill}${absence}` }), text];
 }
 
 /**
