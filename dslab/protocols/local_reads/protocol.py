@@ -29,7 +29,7 @@ class Order:
     command: str
     client: str
     number: int
-    label = "{command}"
+    label = ("{command/:?}{command}", "{command/=?}{command}", "read {command}")
     tint = "{command/=}"
 
 
@@ -39,7 +39,12 @@ class Ordered:
 
     after: int
     entries: list
-    label = "{entries.*.0}"
+    label = (
+        "{entries.1?}{entries.*.0}",
+        "{entries.0.0/:?}{entries.0.0}",
+        "{entries.0.0/=?}{entries.0.0}",
+        "read {entries.0.0}",
+    )
     tint = "{entries.-1.0/=}"
 
 
@@ -64,6 +69,7 @@ class Server(Node):
         labels={"ClientRequest": ("{command/:?}{command}", "{command/=?}write {command}", "read {command}")},
         tints={"ClientRequest": "{command/=}", "ClientReply": "{result}"},
     )
+    poll_every = PULL            # ms
     log: list[list]
     durable = {"log": []}        # [command, client, number, result] in order; a follower's is a beginning of n1's
 
@@ -105,7 +111,7 @@ class Server(Node):
 
     def on_pull_timeout(self):
         self.send(LEADER, Missing(len(self.log)))
-        self.set_timer("pull", after=PULL)
+        self.set_timer("pull", after=self.poll_every)
 
     def on_missing(self, sender, m):
         if m.after < len(self.log):

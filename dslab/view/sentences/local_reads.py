@@ -4,7 +4,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state, index_of
-from ..words import Said, in_words, payload, replica_holds, say
+from ..words import Said, in_words, payload, replica_holds, say, shorten
 from .plain import tell_plainly
 from .teller import Facts, SoleTeller, turning
 
@@ -25,6 +25,7 @@ class LocalReads(SoleTeller):
         self.stale: set[tuple[str, int]] = set()  # the requests whose answers were all outdated
         self.seen = 0  # the latest place that any client has had a reply from
         self.seen_before: dict[str, int] = {}  # what that was when each client began its request
+        self.passed_on: dict[tuple[str, int], str] = {}  # by read that a follower has passed on, who has ordered it
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if "applied" not in changed_state(event):
@@ -42,7 +43,7 @@ class LocalReads(SoleTeller):
         if event.kind == "invoke":
             self.seen_before[str(event.node)] = self.seen
         elif event.kind == "complete" and said:
-            return self._completes(str(event.node), event.detail["number"], said[0])
+            return self._completes(event, said[0])
         if event.kind != "deliver" or event.node not in self.nodes:
             return None
         me, got, changed = event.node, self.reading.messages[event.message or 0], changed_state(event)
@@ -88,13 +89,19 @@ class LocalReads(SoleTeller):
         )
         return turning(said, "answers alone", me, True, major=True, why=True)
 
-    def _completes(self, client: str, number: int, headline: str) -> Said | None:
-        """Tells whether the clients could notice that a reply is outdated."""
+    def _completes(self, event: Event, headline: str) -> Said | None:
+        """Tells what a read has waited for, or whether the clients could notice that its reply is outdated."""
+        client, number, result = str(event.node), event.detail["number"], event.detail["result"]
         place = self.places.get((client, number), 0)
         self.seen = max(self.seen, place)
+        if leader := self.passed_on.get((client, number)):
+            reason = f"The read had to wait until {leader} had put it in order with the writes."
+            return turning(say(headline, reason), "ordered read", client, number, major=True, why=True)
         if (client, number) not in self.stale:
             return None
         if place < self.seen_before[client]:
+            if isinstance(result, str):
+                headline = f"{client} gets the old value `{shorten(result, 14)}`"
             reason = "The result ignores a write that a client saw before this request began."
         else:
             reason = "The result does not reflect a concurrent write. Linearizability allows it."
@@ -108,6 +115,8 @@ class LocalReads(SoleTeller):
             return turning(said, "late copy", command, major=True, why=True)
         self.ordered.add(_request(got))
         self.places[_request(got)] = self._applied(me)
+        if command.isidentifier() and got.type == "Order":
+            self.passed_on[_request(got)] = me
         what = f"a read of `{command}`" if command.isidentifier() else f"`{command}`"
         return turning(
             say((f"{me} puts {what} next in the total order", f"{me} puts {what} next"), ""), "orders", command

@@ -9,7 +9,7 @@
 # In this part you will learn to tell which answers a store is allowed to give.
 
 # %% name="histories-setup"
-from dslab import HistoryChart, Lab, Prediction, at, linearizable, puzzle, show_without
+from dslab import HistoryChart, Lab, Prediction, Staging, at, linearizable, puzzle, show_without
 from dslab.lessons.histories import theory
 from dslab.protocols import local_reads
 
@@ -28,7 +28,7 @@ from dslab.protocols import local_reads
 # %% name="histories-lag" tags=["play"] done=["answered('x' where client == 'c2')", "answered('x' where client == 'c2' and result == '0')"] targets=["*Play*", ""]
 delay = 10  # ms that a message from n1 to n3 takes
 
-Lab(local_reads.cluster(3, latency=10), schedule=local_reads.cases.slow_follower(delay),
+Lab(local_reads.cluster(3, latency=10, poll_every=500), schedule=local_reads.cases.slow_follower(delay),
     start=195, until=500, title="A follower that is behind")
 
 # %% [markdown] name="histories-predict-task" tags=["predict"]
@@ -38,8 +38,8 @@ Lab(local_reads.cluster(3, latency=10), schedule=local_reads.cases.slow_follower
 # ### Can the clients tell?
 #
 # Clients can't look inside the servers. They know only what they asked, when they asked it, and what replies they
-# received. This record is called a *history*. The *Operations* tab draws it. Make your prediction, then press
-# play.
+# received. This record is called a *history*. The *Operations* tab draws it, and calls it linearizable if a single
+# server could have produced it. Make your prediction, then press play.
 
 # %% name="histories-predict-other-client" tags=["predict"] fold=true
 case = local_reads.cases.OTHER_CLIENT
@@ -188,9 +188,10 @@ dslab.judge_puzzles("history-puzzles", my_answers, {"d": (1, 4)}, proofs=True, m
 # answers a read on its own, but has n1 put it in order with the writes. Press play. What does c2 get, and how long does
 # it wait?
 
-# %% name="histories-ordered" tags=["play"] fold=true
-Lab(local_reads.cluster(3, server=local_reads.variants.EverythingInOrder, latency=10),
-    schedule=local_reads.cases.slow_follower(80), start=195, until=500, properties=[linearizable()],
+# %% name="histories-ordered" tags=["play"] done=["answered('x' where client == 'c2')"] fold=true targets=["*Play*"]
+store = local_reads.cluster(3, server=local_reads.variants.EverythingInOrder, latency=10, poll_every=500)
+store.staging = Staging(order=("n2", "n1", "c1", "n3", "c2"))
+Lab(store, schedule=local_reads.cases.slow_follower(80), start=195, until=500, properties=[linearizable()],
     title="Reads wait for the leader")
 
 # %% [markdown] name="histories-ordered-answer" tags=["play"]
