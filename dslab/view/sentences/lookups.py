@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -14,6 +13,8 @@ from ..words import Said, counted, say, shorten, unaware, with_cause
 from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, pairs_in, positions_of, stored_of
 from .teller import Facts, turning
 
+MOST_DETOURS = 4    # in a chapter; a lookup in a partition can meet a silent server at every hop
+
 
 @dataclass
 class Search:
@@ -22,6 +23,7 @@ class Search:
     command: str                    # of the client; empty if the server asks for itself
     joins: bool
     hops: set[str] = field(default_factory=set)
+    silent: list[str] = field(default_factory=list)     # the servers that it has given up on
     missed: bool = False            # the owner had no value, so the replicas are asked
 
     @property
@@ -97,6 +99,7 @@ class Lookups(Rings):
         waited, waiting = names_in(was.get("asking")), names_in(lookup.get("asking"))
         silent = [name for name in waited if name not in waiting] if event.kind == "timer" else []
         why = self._why_silent(me, silent) if silent else ()
+        search.silent += silent
         if lookup.get("state") == "failed":
             said = say(f"{me} fails to join the ring" if search.joins else f"{me} gives up on key {key}",
                        why or "The replies have led it round in a circle.")
@@ -139,9 +142,13 @@ class Lookups(Rings):
         asked = asked or [name for name in names_in(lookup.get("path"))[1:] if name not in [*path, *waited]]
         sender = self.facts.sender(event)
         teller = sender if sender != me and sender in [*search.hops, *waiting] else None
+        if asked and silent and asked[0] in search.hops and node.fields.get("metric") != "xor":
+            reasons = tuple(f"{reason} {me} asks {asked[0]} to choose again." for reason in why)
+            said = say(f"{me} goes back to {asked[0]}", (*reasons, *why))
+            return turning(said, "detour", silent, major=True, why=True, times=MOST_DETOURS) if search.command else said
         if asked:
             others = f"{asked[0]} and {len(asked) - 1} others" if len(asked) > 2 else " and ".join(asked)
-            source = f"{teller} suggested {'them' if len(asked) > 1 else 'it'}." if teller else "It uses its own table."
+            source = self._source(event, teller, asked) if teller else "It uses its own table."
             if not teller and search.joins:
                 return say(f"{me} asks {others} for key {key}", why or "It looks up its own position in order to join.")
             if event.kind == "timer" and waited and not why:
@@ -149,25 +156,44 @@ class Lookups(Rings):
             if search.command and not was and not search.command.startswith("#"):
                 source = f"`{shorten(search.command.partition('=')[0], 16)}` hashes to {key}."
             left = self._distance_left(teller or me, lookup["key"], asked)
-            said = say(f"{me} asks {others} for key {key}", why or (f"{source} {left}".strip(), source))
+            reasons = f"{source} {left}".strip(), source
+            if teller or (not was and search.command.startswith("#")):
+                reasons = *self._rule_of_hop(teller or me, asked[0], lookup["key"], search.silent), *reasons
+            said = say(f"{me} asks {others} for key {key}", why or reasons)
             if not search.command:
                 return said
-            if not was and search.command.startswith("#") and self._is_best_finger(node, asked[0], lookup["key"]):
-                self.reasons[event.id] = f"It uses its best finger. {left}"
             if why or not was:
-                return turning(said, "detour" if why else "first hop", silent, major=True, why=True, times=2)
+                kind, times = ("detour", MOST_DETOURS) if why else ("first hop", 2)
+                return turning(said, kind, silent, major=True, why=True, times=times)
             return turning(said, "hop", key, asked, why=True, times=4)
         if teller and node.fields.get("metric") == "xor" and lookup.get("state") != "found":
             return say(f"{teller} replies to {me} about key {key}", f"{me} does not query any more servers for now.")
         if not silent:
             return None
         said = say(f"{me} stops waiting for {listed(silent)}", why)
-        return turning(said, "detour", silent, major=True, why=True, times=2) if search.command else said
+        return turning(said, "detour", silent, major=True, why=True, times=MOST_DETOURS) if search.command else said
 
-    def _is_best_finger(self, node: NodeScene, asked: str, key: int) -> bool:
-        known = names_in(node.fields.get("successors")) + [name for _, name in pairs_in(node.fields.get("fingers"))]
-        distances = [far for name in names_in(known) if (far := self._far(name, key))]
-        return bool(distances) and min(distances) == self._far(asked, key)
+    def _source(self, event: Event, teller: str, asked: list[str]) -> str:
+        """A Kademlia lookup also uses a reply as the occasion to ask servers that it had heard of before."""
+        fields = self.reading.messages[event.message or 0].fields
+        if "names" in fields and not set(asked) <= set(names_in(fields["names"])):
+            return f"{teller} has replied."
+        return f"{teller} suggested {'them' if len(asked) > 1 else 'it'}."
+
+    def _rule_of_hop(self, chooser: str, asked: str, key: int, silent: list[str]) -> tuple[str, ...]:
+        """Gives Chord's rule for a hop if the chooser's tables bear it out, and otherwise nothing."""
+        fields = self.scene.nodes[chooser].fields
+        fingers = names_in([name for _, name in pairs_in(fields.get("fingers"))])
+        known = dict.fromkeys([*fingers, *names_in(fields.get("successors"))])
+        ways = {name: far for name in known if (far := self._far(name, key))}
+        if asked not in ways or ways[asked] >= (self._far(chooser, key) or 0):
+            return ()
+        nearer = [name for name in ways if ways[name] < ways[asked]]
+        if not nearer:
+            return (f"Of the servers that {chooser} knows, {asked} is the last before the key.",)
+        if set(nearer) <= set(silent):
+            return (f"With {listed(nearer)} silent, {asked} is the last server before the key that {chooser} knows.",)
+        return ()
 
     def _why_found(self, event: Event, node: NodeScene, search: Search, lookup: dict[str, Any],
                    silent: list[str]) -> str:
@@ -177,14 +203,22 @@ class Lookups(Rings):
         if node.fields.get("metric") == "xor":
             if silent:
                 return f"It stops waiting for {listed(silent)}, and {owner} is the nearest to have replied."
-            if is_right and not search.reads:
-                return "The nearest known servers have all replied or timed out."
-        elif last in search.hops and names_in(self.scene.nodes[str(last)].fields.get("successors"))[:1] == [owner]:
-            if is_right:
-                hops = counted(len(search.hops), "hop")
-                return f"The key lies between {last} and its successor {owner}. The lookup took {hops}."
-            if (true_owner := self._true_owner(key)) not in (None, owner):
-                return f"{last} still has {owner} as its successor, but the key belongs to {true_owner}."
+            return ""
+        namer = str(last) if last in search.hops else node.id
+        successors = names_in(self.scene.nodes[namer].fields.get("successors"))
+        if owner not in successors:
+            return ""
+        skipped = successors[:successors.index(owner)]
+        if is_right and not skipped:
+            between = f"The key lies between {namer} and its successor {owner}."
+            return f"{between} The lookup took {counted(len(search.hops), 'hop')}." if search.hops else between
+        if is_right and set(skipped) <= set(search.silent):
+            return f"With {listed(skipped)} silent, the key lies between {namer} and its next successor, {owner}."
+        true_owner = self._true_owner(key)
+        if not skipped and last in search.hops and true_owner not in (None, owner):
+            if silence := self.scene.silence(namer, str(true_owner)):
+                return f"{namer}'s successor is {owner}. The key belongs to {true_owner}, but {silence}."
+            return f"{namer} still has {owner} as its successor, but the key belongs to {true_owner}."
         return ""
 
     def _ownership(self, node: NodeScene, key: int) -> str | None:
@@ -231,11 +265,11 @@ class Lookups(Rings):
         if owner == me:
             return say(f"{me} owns key {text} itself",
                        "No running server is nearer." if xor else "It is the first running server at or after the key.")
-        hops, members = len(search.hops), len(self._members())
-        word = ("answer", "answers") if xor else ("hop", "hops")
-        return say(f"Lookup done: {owner} owns key {text}",
-                   f"With {members} running servers, it took {hops} {word[hops != 1]}. For comparison, "
-                   f"log₂ {members} = {round(math.log2(max(1, members)), 1):g}.")
+        far = self._far(owner, key)
+        reason = f"{owner} is the first running server at or after the key."
+        if xor and far is not None:
+            reason = f"Its XOR distance to the key is {distance_text(far)}, and no running server is nearer."
+        return say(f"Lookup done: {owner} owns key {text}", reason)
 
     def _holders(self, key: int) -> list[str]:
         return [name for name in self.on_ring

@@ -8,9 +8,9 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import STATUS, WORLD, changed_state
-from ..words import counted
-from .replicas import MOST_SURVEYED
-from .rings import key_text, names_in, numbers_in, pairs_in, positions_of, stored_of
+from ..words import counted, shorten
+from .replicas import MOST_SURVEYED, table_in
+from .rings import distance, key_text, names_in, numbers_in, pairs_in, positions_of, stored_of
 from .teller import Facts, Teller
 
 PLACING = frozenset({"keys", "stored", "tokens"})
@@ -74,6 +74,8 @@ class Placements(Teller):
             holders = [name for name in running if self.keys[name]]
             if not holders or (len(running) == len(self.keys) and not with_counts):
                 return None
+            if len(holders) == 1 and (placement := self._placement(holders[0], min(self.known))):
+                return placement
             key = key_text(min(self.known), fields)
             return f"Key {key} is available on {listed(holders)}.{self._hosts([n for n in self.keys if self.keys[n]])}"
         points = {len(numbers_in(self.scene.nodes[name].fields.get("tokens"))) for name in running}
@@ -91,6 +93,21 @@ class Placements(Teller):
             return None
         loads = [len(self.keys[name]) for name in running]
         return f"The running servers hold between {min(loads)} and {max(loads)} keys.{each}"
+
+    def _placement(self, holder: str, position: int) -> str | None:
+        """Calls the only key by its name and says why its holder has it, if the ring's rule is the reason."""
+        fields = self.scene.nodes[holder].fields
+        names = [str(name) for name in table_in(fields.get("table"))]
+        points = [(point, name) for name in self.nodes for point in positions_of(self.scene.nodes[name].fields)]
+        if len(names) != 1 or names[0].startswith("#") or not points:
+            return None
+        point, owner = min(points, key=lambda pair: distance(position, pair[0], fields))
+        if owner != holder:
+            return None
+        return (
+            f"`{shorten(names[0], 12)}` belongs to {holder}. It hashes to {key_text(position, fields)}, "
+            f"and the next point on the ring is {holder}'s, at {key_text(point, fields)}."
+        )
 
     def _hosts(self, replicas: list[str]) -> str:
         """Says whether replicas can fail together, where servers share hosts."""

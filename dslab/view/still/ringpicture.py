@@ -244,10 +244,11 @@ def _draw_lookup(canvas: Canvas, shape: Ring, spots: dict[str, Spot], lookup: Lo
     asker, owner = lookup.asker, lookup.fields.get("owner")
     stops = [asker.id, *_hops(lookup.fields)]
     for number, (a, b) in enumerate(pairwise(stops), start=1):
-        start = a if b == owner else asker.id  # the asker asks each server itself, and the last one names the owner
+        # An arrow comes from the server that chose. In Kademlia, that is the asker.
+        start = asker.id if b != owner and asker.fields.get("metric") == "xor" else a
         if start in spots and b in spots and start != b:
             _draw_hop(canvas, shape, spots[start], spots[b], "=" if b == owner else str(number))
-            sentence = f"{start} names {b} as the owner." if b == owner else f"Hop {number}: {start} asks {b}."
+            sentence = f"{start} names {b} as the owner." if b == owner else f"Hop {number}: {asker.id} asks {b}."
             canvas.sentences.append(sentence)
     roles = {stop: "" for stop in stops if stop in spots} | {asker.id: "asks"}
     if isinstance(owner, str) and owner in spots:

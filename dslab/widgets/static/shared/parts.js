@@ -5,6 +5,7 @@
  * With `overlay(ctx)` it adds to the space-time diagram; see spacetime/model.js.
  * With `underStage(ctx)`, {tab, view}, a view stands under the stage while that tab is closed.
  * With `underServers(ctx)`, a layer of the cluster diagram takes the place of its view in a calm lab; see stage/stage.js.
- * With `lead(store)`, a calm lab explains what is selected in the part, in place of its own sentence.
+ * With `lead(store, usual)`, a calm lab says what the part has to explain, in place of its usual sentence.
+ * With `route(ctx)`, a view of the lookup on show stands at the foot of the column.
  */
 export const parts = {};

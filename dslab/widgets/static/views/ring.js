@@ -7,7 +7,8 @@ import { createStage } from "../stage/stage.js";
 import { parts } from "../shared/parts.js";
 import { hasRing } from "./ring/data.js";
 import { createRingPicture } from "./ring/picture.js";
-import { hopLead } from "./ring/selection.js";
+import { hopLead, resultLead } from "./ring/leads.js";
+import { createRouteCard } from "./ring/route.js";
 import { ringTabs, ringViews } from "./ring/tabs.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Frame, Stage, StageHandlers } from "../stage/types.js" */
@@ -18,7 +19,8 @@ parts.ring = {
   tabs: (spec) => (hasRing(spec) ? ringTabs() : []),
   views: (ctx) => (hasRing(ctx.spec) ? ringViews(ctx) : {}),
   stage: (ctx, handlers) => (hasRing(ctx.spec) ? createRing(ctx, handlers) : null),
-  lead: hopLead,
+  lead: (store, usual) => hopLead(store) ?? resultLead(store, usual),
+  route: (ctx) => (hasRing(ctx.spec) ? createRouteCard(ctx) : null),
   keys: (spec) => (hasRing(spec) ? [["F", "follow the lookup: arrows step through its hops"], ["J O", "make the node join, leave"]] : []),
 };
 

@@ -40,7 +40,13 @@ export function hopChoice(lookup, index, history) {
     return left(position) < left(there) ? "nearer" : "farther";
   }
 
-  return { by: hop.parent, contacts: known.map((contact) => ({ ...contact, verdict: verdictOn(contact) })) };
+  // A Chord server takes the owner from its successor list, even if a finger leads there too.
+  const listed = history.versionAt(hop.parent, hop.told).successors.flatMap((name, place) => {
+    const contact = known.find((other) => other.name === name);
+    return contact ? [{ ...contact, words: "successor", numbers: [place + 1] }] : [];
+  });
+  const offered = hop.role === "owner" && listed.some(({ name }) => name === hop.name) ? listed : known;
+  return { by: hop.parent, contacts: offered.map((contact) => ({ ...contact, verdict: verdictOn(contact) })) };
 }
 
 /**

@@ -3,7 +3,7 @@
 // Nothing is known of a protocol but the fields that "hash_ring" declares. A field that is missing, stale or of
 // another shape is taken as absent: a student's class is drawn as far as it goes, and nothing here throws.
 
-const FIELDS = new Set(["position", "tokens", "bits", "metric", "predecessor", "successors", "fingers", "buckets", "keys", "lookups", "stored"]);
+const FIELDS = new Set(["position", "tokens", "bits", "metric", "predecessor", "successors", "fingers", "buckets", "k", "keys", "lookups", "stored"]);
 const UPSETS = new Set(["join", "leave", "crash", "restart", "pause", "resume", "partition", "heal", "cut", "mend"]);
 const GONE = new Set(["absent", "left", "gone"]);
 const MEMBER_EVENTS = new Set(["join", "leave", "crash", "restart", "start"]);
@@ -71,6 +71,7 @@ export function dhtOf(fields) {
       ? { number: i, start: whole(entry[0]), node: name(entry[1]) } : { number: i, start: null, node: null })),
     buckets: Object.entries(isRecord(fields.buckets) ? fields.buckets : {}).map(([shared, nodes]) => ({ number: Number(shared), nodes: names(nodes) }))
       .filter(({ number }) => Number.isInteger(number)).sort((a, b) => a.number - b.number),
+    k: whole(fields.k),
     keys: list(fields.keys).filter(onRing),
     stored: Object.entries(isRecord(fields.stored) ? fields.stored : {}).filter(([, item]) => onRing(list(item)[0]))
       .map(([key, [position, , value]]) => ({ name: key, position, value: String(value) })),
@@ -217,7 +218,7 @@ const histories = new WeakMap();
 /**
  * A run as a ring sees it, read once: `lookups` with their hops, `moves` of keys from node to node, `changes` of who
  * is a member, the `keepers` of any key, whether any node is ever `placed`, and `versionAt(node, event)`, what a node showed after an event.
- * Also all `positions` that servers ever have, when each key was first `named` and any `firstStored`, and the `upsets` that make an earlier route out of date.
+ * Also all `positions` that servers ever have, when each key was first `named` and any `firstStored`, the `upsets` from outside, and the `relinks` at which a successor changes.
  */
 export function ringHistory(trace) {
   if (histories.has(trace)) return histories.get(trace);
@@ -233,7 +234,7 @@ function readHistory(trace) {
   const holders = new Map();
   const down = new Set();
   const has = (id, key) => !down.has(id) && dhtOf(state.get(id) ?? NO_FIELDS).keys.includes(key);
-  const history = { lookups: [], moves: [], changes: [], keepers: new Set(), placed: false, positions: new Set(), named: new Map(), upsets: [], firstStored: Infinity, versionAt };
+  const history = { lookups: [], moves: [], changes: [], keepers: new Set(), placed: false, positions: new Set(), named: new Map(), upsets: [], relinks: [], firstStored: Infinity, versionAt };
   const servers = new Set(trace.spec?.servers ?? NONE);
   for (let i = 0; i < trace.n; i++) {
     const node = trace.node(i);
@@ -282,7 +283,7 @@ function splicedList(value, [, start, removed, items]) {
 function notePlaces(history, event, now, old) {
   if (now.positions.length === 1) history.positions.add(now.positions[0]);
   if (now.keys.length) history.firstStored = Math.min(history.firstStored, event);
-  if (now.successors[0] !== old.successors[0]) history.upsets.push(event);
+  if (now.successors[0] !== old.successors[0]) history.relinks.push(event);
   for (const item of now.stored) if (!history.named.has(item.name)) history.named.set(item.name, { event, position: item.position });
 }
 
@@ -312,7 +313,7 @@ function grow(lookup, shown, trace, i, metric) {
   const sender = trace.kind(i) === "deliver" && k !== null ? trace.messages.from(k) : null;
   const told = sender !== null && hops.some((hop) => hop.name === sender) ? sender : null;
   const awaited = hops.findLast((hop) => hop.name === told && hop.answered === null);
-  if (awaited) awaited.answered = i;
+  if (awaited) Object.assign(awaited, { answered: i, replied: trace.messages.sentEvent(k) });
   const missed = metric !== "xor" && hops.some((hop) => hop.role === "owner" && hop.answered !== null);      // the owner had no value
   let parent = told ?? (metric === "xor" || missed ? hops.findLast((hop) => hop.answered !== null)?.name : lookup.path.at(-1)) ?? lookup.node;
   const round = 1 + (hops.findLast((hop) => hop.name === parent)?.round ?? 0);
@@ -321,7 +322,7 @@ function grow(lookup, shown, trace, i, metric) {
   const add = (item, more) => {
     const again = hops.some((hop) => hop.name === item);
     const role = missed ? "replica" : metric !== "xor" && item === shown.owner && !more.walked ? "owner" : again ? "again" : "hop";
-    hops.push({ name: item, role, parent: again && told === null ? lookup.node : parent, round: metric === "xor" ? round : round + added, event: i, told: added && metric !== "xor" ? i : at, again, answered: null, found: null, lost: null, over: null, walked: false, asked: shown.asking.includes(item), ...more });
+    hops.push({ name: item, role, parent: again && told === null ? lookup.node : parent, round: metric === "xor" ? round : round + added, event: i, told: added && metric !== "xor" ? i : at, again, answered: null, replied: null, found: null, lost: null, over: null, walked: false, asked: shown.asking.includes(item), ...more });
     added += 1;
     if (metric !== "xor") parent = item;
   };
@@ -338,7 +339,8 @@ function grow(lookup, shown, trace, i, metric) {
     lookup.owners.push({ event: i, owner: shown.owner });
     const lost = before !== null && hops.findLast((hop) => hop.name === before && hop.found !== null);
     if (lost) lost.lost = i;
-    if (shown.owner !== null && (shown.owner !== lookup.node || shown.asking.includes(shown.owner))) {
+    const isNamedByOther = metric !== "xor" && told !== null;
+    if (shown.owner !== null && (shown.owner !== lookup.node || shown.asking.includes(shown.owner) || isNamedByOther)) {
       // On a ring the owner ends the route, even if the route has passed it before.
       const ends = metric === "xor" ? hops : hops.filter((hop) => hop === hops.at(-1) || hop.event === i);
       if (!ends.some((hop) => hop.name === shown.owner && hop.lost === null)) add(shown.owner, { answered: i });
@@ -448,6 +450,9 @@ function furthest({ lookup, hop, here, there, bits, contacts, detour }) {
   if (hop.role === "owner" && way(there) < toKey) return `${hop.parent} names it as the owner`;
   if ((hop.found || hop.role === "owner") && way(there) >= toKey) return toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and ${hop.name}` : `named by ${hop.parent} as the owner`;
   if (passes(there)) return `${word} lies past the key`;
+  // Chord tries its fingers from the highest down, so a lower one that is out of date can lie nearer.
+  const isHighest = chosen?.words === "finger" && !others.some((item) => !passes(item.position) && way(item.position) < toKey && item.words === "finger" && item.numbers.at(-1) > chosen.numbers.at(-1));
+  if (better?.words === "finger" && isHighest) return `${word} is its highest finger before the key, though ${linkWords(better)} is nearer`;
   if (better) return `${word} was chosen, though ${linkWords(better)} is nearer and not past the key`;
   return `${word} goes furthest without passing the key`;
 }
@@ -464,7 +469,7 @@ function nearest({ lookup, hop, there, bits, contacts, here }) {
   return `${rank}${of}; it shares ${shared} of ${bits} leading bits${closer}`;
 }
 
-const linkWords = (item) => (item.words === "successor" && item.numbers[0] === 1 ? "successor" : `${item.words} ${item.numbers.at(-1)}`);
+export const linkWords = (item) => (item.words === "successor" && item.numbers[0] === 1 ? "successor" : `${item.words} ${item.numbers.at(-1)}`);
 const ordinal = (n) => `${n}${n % 100 > 10 && n % 100 < 14 ? "th" : ["th", "st", "nd", "rd"][n % 10] ?? "th"}`;
 
 /** How many leading bits two keys share. */

@@ -39,7 +39,9 @@ export function ringLaneShapes(doc, scene) {
     return s(doc, "g", { "data-lane": id, class: serverHue(model, id) },
       s(doc, "rect", { class: "ds-replica-pip", x: fix(left), y: fix(at.y - 7), width: fix(right - left), height: 14, rx: 7 }), ringText(doc, { x: at.x, y: at.y + 4 }, id, "ds-b ds-on-hue"));
   });
-  return [...lanes.map(({ id, out }) => s(doc, "g", { "data-lane": id, class: serverHue(model, id) },
+  // Once keys have moved, the arcs of the servers that got them are the news.
+  const isBystander = (id) => scene.moved.size > 0 && !scene.moved.has(id) && id !== focus && health.members.has(id);
+  return [...lanes.map(({ id, out }) => s(doc, "g", { "data-lane": id, class: `${serverHue(model, id)}${isBystander(id) ? " is-faded" : ""}` },
     s(doc, "circle", { class: "ds-ring-lane", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r + out) }),
     (health.members.has(id) ? [`ds-token-case${id === focus ? " is-chosen" : ""}`, "ds-token-arc"] : ["ds-ring-gap"])
       .map((klass) => s(doc, "path", { class: klass, d: ownedArcs(scene, id, out) })))), ...named];

@@ -116,7 +116,7 @@ function placeRingLabels(ring, labels, boxes) {
 }
 
 /**
- * A disc holds its name, so its label says what it does, or where it stands. On an island, positions have no room.
+ * A disc holds its name, so its label says what it does, or where it stands.
  * @param {RingScene} ring
  * @param {RingLabel} label
  */
@@ -125,8 +125,8 @@ function discLabel({ room, model }, label) {
   const down = model.states.get(label.id) === "down";
   const does = down ? "crashed" : label.does;
   const clear = room.disc + (label.does ? 6 : 3);
-  if (!does) return { ...label, clear, text: room.ids && !label.strong ? "" : position };
-  const under = room.ids ? null : { text: `at ${position}`, wide: ringLabelWidth(`at ${position}`), high: 15 };
+  if (!does) return { ...label, clear, text: position };
+  const under = { text: `at ${position}`, wide: ringLabelWidth(`at ${position}`), high: 15 };
   const solid = label.solid && !down;
   const shorter = label.shorter && !down ? label.shorter : [];
   return { ...label, clear, text: does, shorter, strong: true, down, solid, padding: solid ? 10 : 0, under };

@@ -43,35 +43,38 @@ function legendEntries(scene) {
   const unreached = health.links.some(({ fault, to }) => fault === "silent" && health.members.has(to));
   const cuts = many && sides.length > 1 ? [] : [...frame.cut].filter((link) => sides.some(({ ids }) => link.split(">").every((id) => ids.includes(id))));
   const disputed = asking ? [] : disputedMembers(frame, health);
-  const verdicts = new Set(choice?.contacts.map(({ verdict }) => verdict));
+  // On a ring, each chord carries its own number and sign.
+  const verdicts = new Set(room.shape === "ring" ? [] : choice?.contacts.map(({ verdict }) => verdict));
+  const moved = [...scene.moved.values()].reduce((sum, keys) => sum + keys.size, 0);
+  const movedWords = asking ? "moved" : `${moved} moved`;
   const items = [
     banded && health.links.length && sample("ds-successor-line", "successor", "M1 6H17m-5 -3l5 3l-5 3"),
     wrong && sample("ds-successor-line is-wrong", unreached ? "wrong or cut off" : "wrong successor"),
     wrong && !repairs && { words: "Repair is switched off." },
     banded && !asking && model.marks.length && rings.some((ring) => hasUnservedKeys(model, ring.health)) && sample("ds-ring-gap", here ? "no owner here" : "no running owner"),
     scene.keys.length && sample("ds-key-diamond", "key", "M9 1l5 5l-5 5l-5 -5z"),
-    scene.keys.length && sample("ds-replica-pip ds-hue-2", "replica's server", "M4 1h10v10h-10z"),
+    scene.keys.length && sample("ds-replica-pip ds-hue-2", "replica", "M4 1h10v10h-10z"),
     banded && rings.some(({ keys }) => keys.some(({ replicas }) => !replicas.length)) && sample("ds-x-small", `no replica${here}`, "M5 2l8 8m0 -8l-8 8"),
     many && sides.length > 1 && { words: `The network has ${sides.length} sides.` },
     here && sides.length === 1 && !asking && !scene.sliding && { words: "The rings can reach each other." },
     disputed.length && { words: `Some membership lists omit ${disputed.length > 3 ? `${disputed.length} of these` : disputed.join(", ")}.` },
     cuts.length && { words: cuts.length > 2 ? `${cuts.length} links are cut.` : `cut: ${cuts.join(", ").replaceAll(">", " to ")}` },
     stored && !many && room.shape !== "trie" && sample("ds-ring-keys", room.shape === "rows" ? "a key, in one column with its replicas" : "key", "M12 1V11"),
-    stored && scene.moved.size && room.shape !== "trie" && sample("ds-moved-keys", room.shape === "rows" ? "moved here" : "moved key", "M12 0V12"),
+    stored && scene.moved.size && room.shape !== "trie" && sample("ds-moved-keys", movedWords, "M12 0V12"),
     several && !many && sample("ds-dn", "a server's point", "M9 6a3 3 0 1 0 0 -.01"),
-    laned && sample("ds-token-arc", "owned by this circle's server"),
+    laned && sample("ds-token-arc", "a server's arcs"),
     several && many && { words: "Select a server to see its arcs." },
     (many || (stored && !several && !room.disc && room.shape === "ring")) && sample("ds-ring-bars", stored ? "number of keys held" : "share of all positions"),
     room.shape === "trie" && !many && { words: "The bits above a server spell its position." },
     room.shape === "trie" && !many && scene.key !== null && !asking && sample("ds-ring-trie is-key", "the key's bits"),
-    choice && sample("ds-chord", `${choice.by}'s ${choice.contacts[0].words === "finger" ? "fingers" : "contacts"}`),
+    verdicts.size && sample("ds-chord", `${choice.by}'s contacts`),
     verdicts.has("chosen") && sample("ds-chord is-chosen", "chosen"),
     verdicts.has("past") && sample("ds-chord is-past", "past the key"),
     lookup?.hops.some((hop) => silent(lookup, hop)) && sample("ds-hop is-silent", "no answer"),
-    room.shape === "ring" && !choice && lookup?.hops.some((hop) => hop.role !== "replica" && (hop.asked ? hop.parent !== lookup.node : !hop.walked)) && sample("ds-referral", "names the next"),
     contacts.length && sample("ds-chord", `contact of ${focus}`),
     contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "unavailable contact"),
   ].filter(Boolean);
   if (race) race.racers.forEach((racer, n) => items.push(sample(`ds-hop is-racer${n + 1}`, racer.name)));
-  return items;
+  // The corner beside a ring narrows upwards, so the longest words go to the bottom.
+  return room.corner ? items.sort((a, b) => a.words.length - b.words.length) : items;
 }

@@ -2,34 +2,42 @@
 
 import { cursorMoment } from "../../shared/marked.js";
 import { hopChoice } from "./choice.js";
-import { explainHop, hopTitle, lookupsAt, positionFor, ringHistory } from "./data.js";
+import { lookupsAt, positionFor, ringHistory } from "./data.js";
 import { TICKS_FROM } from "./shapes.js";
 /** @import { Store } from "../../shared/context.js" */
 /** @import { Frame } from "../../stage/types.js" */
-/** @import { RingModel, Subject } from "./types.js" */
+/** @import { Lookup, RingHistory, RingModel, Subject } from "./types.js" */
+
+/**
+ * A calm lab has no list of lookups to choose from, so what was chosen in it lasts only until time moves on.
+ * @param {Store} store
+ */
+const isChoiceStale = (store) => Boolean(store.calm) && store.selectedAt !== cursorMoment(store);
+
+/** @param {Store} store */
+export const isHopExamined = (store) => store.selection?.kind === "hop" && !isChoiceStale(store);
 
 /** The lookup on show at a frame: the one that was chosen, else the newest; and its hop on show, -1 for its beginning. */
 export function shownLookup(store, frame) {
   const lookups = lookupsAt(ringHistory(store.trace), frame.event);
-  const lookup = lookups.find(({ id }) => id === store.lookup) ?? lookups.at(-1) ?? null;
+  const wanted = isChoiceStale(store) ? null : store.lookup;
+  const lookup = lookups.find(({ id }) => id === wanted) ?? lookups.at(-1) ?? null;
   if (!lookup) return { lookups, lookup, hop: -1 };
-  const { kind, id } = store.selection ?? {};
-  const chosen = kind === "hop" && String(id).startsWith(`${lookup.id}#`) ? Number(String(id).slice(lookup.id.length + 1)) : null;
+  const { id } = store.selection ?? {};
+  const chosen = isHopExamined(store) && String(id).startsWith(`${lookup.id}#`) ? Number(String(id).slice(lookup.id.length + 1)) : null;
   return { lookups, lookup, hop: chosen !== null && chosen < lookup.hops.length ? chosen : lookup.hops.length - 1 };
 }
 
 /**
- * The heading and the line that explain a hop which was chosen by hand, until time moves on.
- * @param {Store} store
- * @returns {[string, string] | null}
+ * Whether a finished route no longer belongs in the picture. A client's route stays until the next fault or join, so
+ * that it can be studied while the ring repairs itself. That of a join has done its work once a successor changes.
+ * @param {Lookup} lookup
+ * @param {RingHistory} history
+ * @param {number} event
  */
-export function hopLead(store) {
-  if (store.selection?.kind !== "hop" || store.playing || store.selectedAt !== cursorMoment(store)) return null;
-  const { lookup, hop } = shownLookup(store, store.cursor);
-  const chosen = lookup?.hops[hop];
-  if (!chosen) return null;
-  const { why } = explainHop(lookup, chosen, ringHistory(store.trace));
-  return [`${hopTitle(lookup, hop)}: ${chosen.name}`, `${why.replace(/^[a-z]+\b/, (word) => word[0].toUpperCase() + word.slice(1))}.`];
+export function isRouteOutdated(lookup, { upsets, relinks }, event) {
+  const changes = lookup.joins ? [...upsets, ...relinks] : upsets;
+  return lookup.state !== "going" && changes.some((change) => change >= lookup.ended && change <= event);
 }
 
 /**
@@ -48,8 +56,8 @@ export function ringSubject(store, frame, model, { chosenId, focusedId }) {
     return position === null ? null : position / model.size;
   };
   const runs = (id) => ["up", "joining"].includes(model.states.get(id));
-  const examined = store.selection?.kind === "hop";
-  const outdated = lookup && lookup.state !== "going" && !examined && history.upsets.some((event) => event >= lookup.ended && event <= frame.event);
+  const examined = isHopExamined(store);
+  const outdated = lookup && !examined && isRouteOutdated(lookup, history, frame.event);
   const aside = store.race || runs(chosenId) || outdated;      // then something else is on show
   const path = lookup && !aside ? [lookup.node, ...lookup.hops.map((item) => item.name)] : [];
   const focus = [chosenId, focusedId].find(runs) ?? null;

@@ -8,8 +8,9 @@ import { choiceText, hopChoice } from "./choice.js";
 import { churnAt } from "./churn.js";
 import { ownerDoubt, ringHealth } from "./health.js";
 import { createRequestsView, withClientList } from "./requests.js";
-import { shownLookup } from "./selection.js";
+import { isHopExamined, shownLookup } from "./selection.js";
 import { serverHue, severalTokens } from "./shapes.js";
+import { choiceTable, choiceTableElement } from "./table.js";
 
 const MOST_ROWS = 60;
 const MOST_CHANGES = 60;
@@ -49,7 +50,7 @@ export function gridOf(bits) {
 }
 
 // Keeps what is drawn until it differs, and the focus where it was.
-function redrawn(el, draw) {
+export function redrawn(el, draw) {
   let shown = null;
   return (look, ...args) => {
     if (look === shown) return;
@@ -87,7 +88,7 @@ export function createLookupView(ctx) {
     frame = next;
     now = shownLookup(store, frame);
     const { lookup, hop, lookups } = now;
-    redraw(JSON.stringify([store.branch.id, lookup && [lookup.id, lookup.state, lookup.owner, lookup.hops.map((item) => [item.name, item.answered, item.awaited, item.found])], hop, lookups.length, store.layout, store.asking]));
+    redraw(JSON.stringify([store.branch.id, lookup && [lookup.id, lookup.state, lookup.owner, lookup.hops.map((item) => [item.name, item.answered, item.awaited, item.found])], hop, isHopExamined(store), lookups.length, store.layout, store.asking]));
   }
 
   function draw() {
@@ -115,6 +116,8 @@ export function createLookupView(ctx) {
       const told = explainHop(lookup, item, history);
       return row(i, { ...told, why: `${item.name}: ${told.why}${item.awaited && lookup.state === "going" && !item.found ? "; waiting for its answer" : ""}` }, hop, bits, item);
     }));
+    const table = isHopExamined(store) && choiceTable(lookup, hop, history);
+    if (table) rows.querySelector("[aria-current]").after(choiceTableElement(doc, table));
     const doubt = doubtWhenNamed(lookup);
     if (lookup.state === "found" && isUnanswered(lookup)) rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, `No server has answered ${lookup.node}.`));
     else if (doubt) rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, `${lookup.owner} was named as the owner, but ${doubt} at the time.`));

@@ -52,7 +52,46 @@ export interface Lookup {
   node: string;
   key: number;
   state: string;
-  hops: { name: string; role: "hop" | "again" | "owner" | "replica"; parent: string; event: number; answered: number | null; awaited: boolean; found: boolean; asked: boolean; walked: boolean }[];
+  begun: number;
+  ended: number | null;
+  /** Whom it has taken for the owner, from which event on. */
+  owners: { event: number; owner: string | null }[];
+  hops: Hop[];
+}
+
+/** One step of a lookup. Its `parent` chose it at the event `told`. The answer left at `replied` and came at `answered`. */
+export interface Hop {
+  name: string;
+  role: "hop" | "again" | "owner" | "replica";
+  parent: string;
+  event: number;
+  told: number;
+  replied: number | null;
+  answered: number | null;
+  awaited: boolean;
+  found: boolean;
+  asked: boolean;
+  walked: boolean;
+}
+
+export type RingHistory = ReturnType<typeof import("./data.js").ringHistory>;
+
+/** A row of the table behind a hop; table.js lists the verdicts. */
+export interface ChoiceRow {
+  node: string | null;
+  /** It stands below the key's line. */
+  isPast: boolean;
+  verdict: string;
+  cells: string[];
+}
+
+export interface ChoiceTable {
+  title: string;
+  heads: string[];
+  key: string;
+  rows: ChoiceRow[];
+  /** How many rows were left out because they are far from the key. */
+  omitted: number;
 }
 
 /** The contacts of the server that chose a hop; choice.js lists the verdicts. */
