@@ -97,7 +97,7 @@ class Placements(Teller):
     def _placement(self, holder: str, position: int) -> str | None:
         """Calls the only key by its name and says why its holder has it, if the ring's rule is the reason."""
         fields = self.scene.nodes[holder].fields
-        names = [str(name) for name in table_in(fields.get("table"))]
+        names = [str(name) for name in table_in(self.scene.nodes[holder].state.get("table"))]
         points = [(point, name) for name in self.nodes for point in positions_of(self.scene.nodes[name].fields)]
         if len(names) != 1 or names[0].startswith("#") or not points:
             return None

@@ -12,7 +12,10 @@ from dslab.protocols import chord, consistent_hashing
 from dslab.protocols.consistent_hashing import placement_steps
 
 # %% [markdown] name="placement-look-task" tags=["play"]
-# Their solution places servers and keys on a ring. Press play and watch n2 take shortcuts to find the key `blues`.
+# Their solution places servers and keys on a ring. In this one, each server knows the next few servers, its successors,
+# and has some shortcuts, its fingers.
+#
+# Press play and watch n2 take shortcuts to find the key `blues`.
 
 # %% name="placement-look" tags=["play"] fold=true
 Lab(chord.dht.ring(), seed=1, schedule=[at(2_010, "request", command="blues", to="n2")], start=2_000, until=2_200,
@@ -20,7 +23,7 @@ Lab(chord.dht.ring(), seed=1, schedule=[at(2_010, "request", command="blues", to
 
 # %% [markdown] name="placement-pseudocode-task" tags=["explain"]
 # On the ring above, seven servers share five keys. In this part you will write the rule that solved last.fm's problem.
-# You will build such a ring step by step, including the numbered shortcuts across it, which are called fingers.
+# You will build such a ring step by step, including the fingers that lead across it.
 #
 # ### A table in one program
 #
@@ -62,7 +65,7 @@ print(dht.get("key1"))                           # PRINT dht.GET("key1")
 case = consistent_hashing.cases.ONE_MORE
 Lab(consistent_hashing.cases.stage(6, server=consistent_hashing.variants.Modulo, clients=4), seed=case.seed,
     schedule=case.schedule, until=case.until, start=2_990, predict=Prediction(**consistent_hashing.questions.ONE_MORE),
-    title="hash % n")
+    hide_properties=True, title="hash % n")
 
 # %% [markdown] name="placement-explain-ring" tags=["explain"]
 # ### Keys and servers on a ring
@@ -205,14 +208,14 @@ Lab(placement_steps.owning(owner, 3), schedule=[
 #
 # With `hash % n`, the sixth server made 88 of the 120 replicas move. Here are the same keys and the same servers, now
 # with 16 points each. Your function finds each key's owner, and then the next server clockwise for the second replica.
-# The *Churn* tab lists each replica that moves by its key's position, which on this larger ring goes up to 65,535.
+# Each server's arcs are drawn on a circle of their own, and the keys are the ticks on the outer one.
 #
 # Press play. How many replicas move, and where do they go?
 
 # %% name="placement-again" tags=["play"] fold=true
 case = consistent_hashing.cases.ONE_MORE
-Lab(consistent_hashing.variants.placing(owner), seed=case.seed, schedule=case.schedule, until=case.until, start=2_990,
-    tab="Churn", title="Your ring grows")
+Lab(consistent_hashing.variants.placing(owner), seed=case.seed, schedule=case.schedule, until=case.until, start=3_000,
+    title="Your ring grows")
 
 # %% [markdown] name="placement-again-answer" tags=["play"]
 # <details><summary>Answer</summary>
@@ -247,8 +250,11 @@ Lab(consistent_hashing.variants.placing(owner), seed=case.seed, schedule=case.sc
 # If a key lies after a server but not beyond its successor, that successor owns it. Otherwise the lookup hops clockwise
 # to the last known server before the key, and that server applies the same rule using its own table.
 #
-# Below, n2 looks up key 54. At each hop, the ring shows the numbered fingers of the server that is choosing: ✓ marks
-# the one it takes, and × marks those that overshoot the key.
+# In case its successor fails, a server also keeps a *successor list* of the next few servers. A hop may go to one of
+# these too. If a server is silent, the lookup goes back one hop and asks for the next best choice.
+#
+# Below, n2 looks up key 54. At each hop, you see the table of the server that is choosing, with the key as a line
+# through it. The server takes the last row above that line (✓), because the rows below it overshoot the key (×).
 #
 # Press play and watch each server choose. Once the lookup has ended, click a hop's number to see that choice again.
 
