@@ -7,7 +7,8 @@ import math
 import pytest
 from playwright.sync_api import Page, expect
 
-from dslab import Lab
+from dslab import Lab, at
+from dslab.protocols import chord
 
 from .acts import act
 from .beside_python import answer, show
@@ -193,3 +194,56 @@ def test_a_clicked_hop_shows_its_reason_without_details(page: Page):
         expect(line).to_contain_text(f"{finger} goes furthest without passing the key")
     use_control(page, "stepback")
     expect(heading).not_to_contain_text("Hop")
+
+
+def open_calm_lookup(page: Page, *faults: dict) -> Lab:
+    """Shows the end of the lesson's lookup of key 54, after these faults."""
+    schedule = [*faults, *chord.steps.FAR.schedule]
+    python = Lab(chord.steps.routed(10, period=500), schedule=schedule, until=700, start=58)
+    page.set_viewport_size({"width": 935, "height": 650})
+    show(page, python)
+    add_steps(page, {"Click a hop.": ""})
+    use_control(page, "end")
+    return python
+
+
+def test_the_route_and_its_tables_are_read_by_keyboard(page: Page):
+    open_calm_lookup(page, at(0, "crash", node="n9"))
+    steps = page.get_by_role("list", name="Steps of the lookup").get_by_role("button")
+    assert steps.evaluate_all("buttons => buttons.map(button => button.ariaLabel)") == [
+        "Hop 1: n2 to n7 at 42, finger 5",
+        "Failed hop: n7 to n9 at 51, finger 3, silent",
+        "Back: back to n7, to choose again",
+        "Hop 2: n7 to n8 at 48, finger 2",
+        "Owner: n8 to n10 at 56, 54 is in 49–56",
+    ]
+    steps.nth(3).press("Enter")
+    rows = page.get_by_role("table", name="n7's finger table").get_by_role("row")
+    expect(rows.nth(3)).to_have_accessible_name("2 42 + 4 = 46 n8 at 48 chosen")
+    expect(rows.nth(4)).to_have_accessible_name("3 42 + 8 = 50 n9 at 51 silent")
+    expect(rows.nth(5)).to_have_accessible_name("key 54")
+    for key in "Tab", "Space":
+        page.keyboard.press(key)
+    expect(page.get_by_role("table", name="n8's successor list")).to_contain_text("n10 at 56")
+    for key in "Tab", "Enter":
+        page.keyboard.press(key)
+    expect(page.locator(".ds-choice-table")).to_have_count(0)
+    expect(steps.last).to_be_focused()
+
+
+def test_a_lookups_result_stays_the_heading_until_the_reader_acts(page: Page):
+    python = open_calm_lookup(page, at(0, "crash", node="n9"))
+    heading = page.locator(".ds-say .ds-headline")
+    expect(heading).to_have_text("Lookup done: n10 owns key 54")
+    expect(page.locator(".ds-say > p")).to_contain_text("With n9 silent, the key lies between n8 and its next")
+    act(page, "n4", "crash")
+    answer(page, python)
+    expect(heading).not_to_contain_text("Lookup done")
+    expect(page.locator(".ds-route-card")).to_be_hidden()
+
+
+def test_servers_keep_their_positions_in_a_partition(page: Page):
+    open_calm_lookup(page, at(600, "partition", groups=[["n1", "n2", "n3", "n4", "n5"]]))
+    expect(page.locator(".ds-stage.is-sliding")).to_have_count(0)
+    labels = page.locator(".ds-ring-labels text").all_text_contents()
+    assert sorted(map(int, labels)) == list(chord.steps.POSITIONS[10])

@@ -84,7 +84,8 @@ def test_churn_agrees_with_the_keys_in_the_trace(page: Page, tmp_path: Path, ser
 def test_the_lab_of_the_students_ring_shows_how_many_replicas_moved(page: Page, tmp_path: Path):
     lab = lab_of("placement-again")
     lab.seek(3_300)
-    show(page, lab, tmp_path)
+    show(page, lab, tmp_path, "churn")
+    expect(page.locator(".ds-ring-legend")).to_contain_text("14 moved")
     expect(page.locator(".ds-churn").get_by_text("14 of 120 replicas")).to_be_in_viewport()
 
 

@@ -152,7 +152,7 @@ test("a lookup is read hop by hop, each with what is left and the largest finger
       assert.match(why, last ? /^the key lies between n\d+ and n\d+$/ : new RegExp(`^${hop.parent}'s (finger \\d+|successor) goes furthest without passing the key`));
       const here = ring.at[ring.ids.indexOf(hop.parent)];
       const past = new Set(ring.fields[ring.ids.indexOf(hop.parent)].fingers.map(([, id]) => id).filter((id) => id !== hop.name && id !== hop.parent && slowWay(here, ring.at[ring.ids.indexOf(id)], 256) > slowWay(here, key, 256)));
-      assert.deepEqual(new Set(hopChoice(shown, i, history).contacts.filter((item) => item.verdict === "past").map((item) => item.name)), past);
+      assert.deepEqual(new Set(hopChoice(shown, i, history).contacts.filter((item) => item.verdict === "past").map((item) => item.name)), last ? new Set() : past, "no finger is considered for the owner");
       assert.equal(hopSign(shown, i), last ? "=" : String(i + 1));
     });
     long = Math.max(long, path.length);
@@ -378,15 +378,19 @@ test("however a ring is cut, islands and servers keep apart, keys keep their ord
   }
 });
 
-test("the arrow of each hop starts at the server that asks", () => {
+test("the arrows of a lookup form one chain, each from the server that chose", () => {
   const ring = stableRing(12, 8);
   const [from] = ring.ids.toSorted((a, b) => walked(ring, b, 77).path.length - walked(ring, a, 77).path.length);
-  made(ring, walked(ring, from, 77).trace);
+  const { trace } = walked(ring, from, 77);
+  made(ring, trace);
+  const choosers = [from, ...ringHistory(trace).lookups[0].hops.map(({ name }) => name)];
   const point = (text) => text.match(/[\d.]+/g).slice(0, 2).map(Number);
-  const [x, y] = point(document.querySelector(`.ds-ring-node[data-node=${from}]`).getAttribute("transform"));
-  const tails = [...document.querySelectorAll(".ds-ring-paths .ds-hop:not(.is-named)")].map((hop) => point(hop.getAttribute("d")));
-  assert.ok(tails.length >= 2);
-  for (const [a, b] of tails) assert.ok(Math.hypot(a - x, b - y) < 20);
+  const tails = [...document.querySelectorAll(".ds-ring-paths .ds-hop")].map((hop) => point(hop.getAttribute("d")));
+  assert.ok(tails.length >= 3);
+  for (const [i, [a, b]] of tails.entries()) {
+    const [x, y] = point(document.querySelector(`.ds-ring-node[data-node=${choosers[i]}]`).getAttribute("transform"));
+    assert.ok(Math.hypot(a - x, b - y) < 20);
+  }
 });
 
 test("names do not cover each other and stay inside", () => {

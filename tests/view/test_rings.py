@@ -50,6 +50,26 @@ def test_each_hop_is_told_with_what_is_left(reading, says):
     assert told >= 3
 
 
+def test_a_hop_is_told_with_its_rule():
+    """Walking back from the key, the asked server is the first that the chooser knows."""
+    schedule = [at(100 + key, "request", command=f"#{key}") for key in range(0, 1024, 128)]
+    reading = read(simulate(chord.cluster(20, bits=10), seed=1, schedule=schedule, until=1_300))
+    told = 0
+    for event, (headline, reason) in narrate(reading).items():
+        rule = re.fullmatch(r"Of the servers that (n\d+) knows, (n\d+) is the last before the key\.", reason)
+        if not rule:
+            continue
+        nodes = scene_at(reading, event).nodes
+        chooser = nodes[rule[1]].fields
+        names = [*chooser["successors"], *(name for _, name in chooser["fingers"] if name)]
+        known = {nodes[name].fields["position"]: name for name in names}
+        key = int(headline.split()[-1])
+        backwards = ((key - step) % 1024 for step in range(1, 1024))
+        assert next(known[position] for position in backwards if position in known) == rule[2]
+        told += 1
+    assert told >= 3
+
+
 def test_who_is_found_is_the_owner(reading, says):
     found = [(event, *re.fullmatch(r"Lookup done: (n\d+) owns key (\d+)", headline).groups())
              for event, (headline, _) in says.items() if "Lookup done" in headline]
@@ -87,7 +107,9 @@ def test_upkeep_that_changes_nothing_is_not_told(says):
 
 @pytest.mark.parametrize(("fault", "sentence"), [
     (at(0, "crash", node="n7"), "n2 asks n5 for key 54 / No reply came from n7, which is down."),
-    (at(0, "crash", node="n9"), "Lookup done: n10 owns key 54 / With 9 running servers, it took 2 hops"),
+    (at(0, "crash", node="n9"), "Lookup done: n10 owns key 54 / n10 is the first running server at or after the key."),
+    (at(0, "crash", node="n9"), "n2 goes back to n7 / No reply came from n9, which is down. n2 asks n7 to choose"),
+    (at(0, "crash", node="n9"), "n2 asks n8 for key 54 / With n9 silent, n8 is the last server before the key"),
     (at(0, "crash", node="n10"), "c1 receives the result n10 / The lookup did not detect that n10 is down"),
     (at(0, "partition", groups=[["n2"]]), "n2 believes that it owns key 54 / But position 54 belongs to n10"),
 ])
