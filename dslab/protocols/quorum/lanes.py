@@ -12,6 +12,7 @@ PLAIN_LANES = Staging(
     },
     # A coordinator's own ack is no news, unless it completes the quorum.
     hidden_notes=("acks 1 of 2", "acks 1 of 3", "timer: resend"),
+    unlabelled=("Read",),  # a query is drawn only if it is lost
     omitted=("Read", "Held", "Stored"),
 )
 

@@ -130,6 +130,8 @@ class Quorums(Teller):
         r, w = (self.latest.get(name, {}).get("need") for name in ("reads", "writes"))
         if not isinstance(r, int) or not isinstance(w, int):
             return ""
+        if any("seen" in self.scene.nodes[client].state for client in self.scene.clients):
+            return ""       # clients that bring along what they have seen do not rely on quorums
         if r + w <= len(_names(self.latest["writes"].get("asked"))):
             return f"A read quorum of {r} can miss a write quorum of {w}."
         has_stand_ins = "hints" in self.scene.nodes[self.nodes[0]].fields

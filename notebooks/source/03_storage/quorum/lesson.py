@@ -58,9 +58,10 @@ Lab(quorum.with_plain_lanes(store, order=("c1", "n1", "n3", "n2", "c2")),
 # ### Make a read miss a write
 #
 # To help all clients, the replica that receives a request can wait for other replicas. A write is finished once W of
-# the N replicas have stored it, and a read waits for R answers and takes the newest. In both cases, the count includes
-# the replica that received the request. The lab shows this count as `acks` for a write and `heard` for a read.
-# It leaves out the queries between replicas, and the answers that come too late to count.
+# the N replicas have stored it, and a read waits for R answers and takes the newest. These two groups are called the
+# *write quorum* and the *read quorum*, and each includes the replica that received the request. The lab counts their
+# members as `acks` for a write and `heard` for a read. It leaves out the queries between replicas, and the answers that
+# come too late to count.
 #
 # Below, N is 3, and c1 writes `x=5` at n1. As soon as c1 has its reply, c2 reads at n3.
 #
@@ -77,7 +78,8 @@ Lab(quorum.with_plain_lanes(store, order=("c1", "n1", "n3", "n2", "c2")),
 R, W = 2, 2
 
 store = quorum.cluster(3, clients=2, R=R, W=W, always=())
-Lab(quorum.with_plain_lanes(store), schedule=quorum.cases.write_then_read(store), start=200, until=700,
+Lab(quorum.with_plain_lanes(store, order=("c1", "n2", "n1", "n3", "c2")),
+    schedule=quorum.cases.write_then_read(store), start=200, until=700,
     properties=[linearizable()], title=f"R = {R} and W = {W}")
 
 # %% [markdown] name="quorum-sizes-answer" tags=["explain"]
@@ -92,9 +94,8 @@ Lab(quorum.with_plain_lanes(store), schedule=quorum.cases.write_then_read(store)
 # begins by querying R replicas, and picks a counter higher than any of theirs. Later writes therefore have higher
 # versions, and a read finds the last finished write or a newer one.
 #
-# The groups are called the *read quorum* and the *write quorum*. Unlike in Raft, they need not be majorities. With N =
-# 3, R = 1 and W = 3, reads are fast, but a single crashed replica blocks all writes. With R = W = 2, any one replica
-# may crash.
+# Unlike in Raft, these quorums need not be majorities. With N = 3, R = 1 and W = 3, reads are fast, but a single
+# crashed replica blocks all writes. With R = W = 2, any one replica may crash.
 #
 # ![](sizes.svg)
 
@@ -252,9 +253,9 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # </details>
 
 # %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 50 then c2.command == 'x'"] fold=true targets=["n1's lane beside gets 5 at c1", "n2"]
-Lab(quorum.with_plain_lanes(quorum.steps.reading(Reading, 3, clients=2), order=("c1", "c2", "n1", "n3", "n2")),
+Lab(quorum.with_plain_lanes(quorum.steps.reading(Reading, 3, clients=2), order=("c1", "n2", "n1", "n3", "c2")),
     schedule=[*quorum.cases.MISSED_WRITE, at(345, "request", client="c2", command="x", to="n3")],
-    start=344, until=700, title="Your store")
+    start=344, until=500, title="Your store")
 
 # %% [markdown] name="quorum-running-task" tags=["explain"]
 # <details><summary>Answer</summary>
