@@ -25,7 +25,8 @@ class Staging(NamedTuple):
         to_scale: whether distances in the *Lanes* picture, which has one lane per node, are proportional to time.
         order: nodes in the order of their lanes, from the left.
         labels, tints: dicts that give a shared message type, such as `ClientReply`, a label or a tint in this system.
-            The label is written on the message, and the tint is a text that determines its colour.
+            The label is written on the message, and the tint is a text that determines its colour. A key of `tints` may
+            also be the name of a node.
         values: a list of tints. They get the first colours in this order, so each keeps its colour from run to run.
         captions: maps a node to the caption to use if its class has none. This is useful when a student writes the
             class.

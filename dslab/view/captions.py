@@ -164,9 +164,11 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     kinds = [*_handled_messages(list(dict.fromkeys(classes.values()))), *sent]
     staging = staging_of(*dict.fromkeys(classes.values()), system=system)
     found = Wording(_captions(classes, system), _of_messages(kinds, "label", staging.labels))
-    found.tints = _with_fields(_of_nodes(classes, "tint"))
+    node_tints = {node: _texts(texts) for node, texts in (staging.tints or {}).items() if node in classes}
+    message_tints = {kind: texts for kind, texts in (staging.tints or {}).items() if kind not in classes}
+    found.tints = _with_fields(_of_nodes(classes, "tint") | node_tints)
     found.subjects = _with_fields(_of_nodes(classes, "subject"))
-    found.message_tints = _of_messages(kinds, "tint", staging.tints)
+    found.message_tints = _of_messages(kinds, "tint", message_tints)
     found.message_subjects = _with_fields(_of_messages(kinds, "subject"))
     found.roles = {node: role for node, cls in classes.items() if (role := _role(node, cls))}
     found.picture, found.to_scale = staging.picture, bool(staging.to_scale)

@@ -422,7 +422,8 @@ CLAIMS = {
             if m.type == "Ping" and m.fate == "delivered" and m.end_event <= t.event.id
         ]
     ),
-    r"Group (\w+) has no working majority, so new writes to its keys must wait\.": group_is_stopped,
+    r"Group (\w+) has no working majority\.": group_is_stopped,
+    r"A new election or write cannot succeed there\.": lambda t: group_is_stopped(t, "eu") or group_is_stopped(t, "us"),
     r"(\w+) is in the commit wait for timestamp (\S+) and still holds its locks\.": is_in_commit_wait,
     r"A transaction has committed with timestamp (\S+)\.": lambda t, at: float(at) in timestamps(t, "decided").values(),
     r"The last two commit timestamps are (?:in|(out of)) order: (\S+), then (\S+)\.": commits_rise,

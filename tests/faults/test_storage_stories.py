@@ -2,10 +2,12 @@
 
 import pytest
 
-from dslab import Lab, at
-from dslab.protocols import chord, local_reads, pbft, quorum, spanner
+from dslab import Lab, at, simulate
+from dslab.protocols import chord, local_reads, pbft, quorum, spanner, transfer
 from dslab.protocols.local_reads.variants import Session
 from dslab.protocols.pbft.theory import TwoRounds
+from dslab.view.captions import wording
+from dslab.view.lanes import pack_lanes
 from tests.fixtures.local_reads_variants import Traveller
 
 from .labs import cells, open_labs
@@ -16,7 +18,9 @@ from .truth import Truth
 
 LESSONS = [  # the lab, a part of a turning point, a situation, and a change that makes it false
     ("sessions-predict", "still in transit to n3", "x is 5 at n1 and n2, but 3 at n3.", ("3 at", "4 at")),
-    ("sessions-play", "n3 held back its reply", "A read quorum of 1 can miss a write quorum of 1.", ("1.", "2.")),
+    ("sessions-play", "n3 held back its reply", "x is 5 at all running replicas.", ("5", "3")),
+    ("histories-ordered", "until n1 had put it in order", "n3 has not applied the latest command.", ("n3", "n1")),
+    ("transfer-play", "n3 commits the transfer", "The accounts hold 70 + 130 = 200 euros.", ("130 = 200", "100 = 170")),
     (
         "quorum-sizes",
         "n2 is in both the read and the write quorum",
@@ -92,6 +96,60 @@ def test_a_story_tells_its_lesson_and_a_changed_situation_is_caught(name, turn, 
     assert verdicts
     assert all(verdict == [f"untrue: {planted}"] for verdict in verdicts)
     lab.close()
+
+
+def story_of(lab: Lab) -> str:
+    story = "\n".join(story_lines(lab, lab._tree[lab.branch]))
+    lab.close()
+    return story
+
+
+@pytest.mark.parametrize("name", ["sessions-predict", "sessions-play"])
+def test_the_labs_of_sessions_do_not_speak_of_quorums_before_the_lesson_does(name):
+    [(lab, _)] = open_labs(next(cell for cell in cells() if cell.name.endswith(f"/{name}")))
+    assert "quorum" not in story_of(lab)
+
+
+def test_a_stale_read_is_called_old():
+    lab = Lab(local_reads.cluster(3, latency=10), schedule=local_reads.cases.slow_follower(80), until=300)
+    assert "c2 gets the old value 0" in story_of(lab)
+
+
+def test_accounts_are_blocked_only_once_they_have_asked_a_coordinator_that_is_down():
+    schedule = [at(35, "crash", node="n1"), at(200, "restart", node="n1")]
+    story = story_of(Lab(transfer.bank(), schedule=schedule, until=300))
+    assert [line.split()[0] for line in story.splitlines() if "Both accounts are blocked" in line] == ["130"]
+
+
+def test_an_account_that_gives_up_is_told_with_the_money_that_is_left():
+    lab = Lab(transfer.bank(transfer.variants.Impatient), schedule=[at(35, "cut", source="n1", target="n3")], until=200)
+    assert "The accounts total 170 euros." in story_of(lab)
+
+
+def test_a_commit_is_compared_with_the_previous_one_only_if_its_timestamp_is_higher():
+    waiting, hasty = (
+        story_of(Lab(spanner.database(server), schedule=spanner.questions.HASTY_PARTY, until=500))
+        for server in (spanner.Server, spanner.variants.NoWait)
+    )
+    assert "Its timestamp 271 is higher than the previous write's, 210." in waiting
+    assert "is higher than" not in hasty
+
+
+def test_the_lanes_note_a_commit_wait_in_colour_and_a_read_with_its_values():
+    database = spanner.questions.with_timestamps(spanner.database())
+    trace = simulate(database, seed=1, schedule=spanner.questions.HASTY_PARTY, until=500)
+    marks = pack_lanes(trace, wording(trace, database))["marks"]
+    notes = [mark for mark in marks if mark["kind"] == "note" and mark["style"] == "state"]
+    assert [" ".join(note["lines"]) for note in notes] == [
+        "public at 0",
+        "cat at 0",
+        "waits for 210",
+        "gets public, cat",
+        "private at 210",
+        "waits for 271",
+        "party at 271",
+    ]
+    assert all(note["tint"] for note in notes)
 
 
 def test_a_read_that_is_fresh_by_luck_is_not_credited_to_the_quorums():

@@ -33,6 +33,7 @@ class PrepareWrites:
 
     name: str
     writes: dict[str, str]
+    label = "Prepare writes"
 
 
 @message
@@ -41,6 +42,7 @@ class Prepared:
 
     name: str
     timestamp: float
+    label = "Vote yes"
 
 
 @message

@@ -7,6 +7,13 @@ from dslab.sim.case import at
 from dslab.sim.schedule import Action
 from dslab.sim.staging import Staging
 
+NEWEST_VALUE = "{versions.-1.-1.1}"
+SERVER_CAPTION = (
+    "{#waited=0?}{ledger.-1.step=decided?}waits for {ledger.-1.timestamp}",  # each group has one write in these runs
+    "{ledger.-1.step=decided?}",  # or the old version would be news again just before the new one is applied
+    NEWEST_VALUE + " at {versions.-1.-1.0}",
+)
+
 
 def party(boss_reads_at: float = 500) -> list[Action]:
     """Returns a schedule in which Ada (c1) hides her album and then posts a photo.
@@ -21,10 +28,10 @@ def with_timestamps(database: System) -> System:
     """Makes a lab's lanes show each new version in the system `database` with its timestamp, and returns the system."""
     database.staging = Staging(
         order=("c1", "eu1", "c2", "us1"),
-        tints={"Write": "{writes.-1}", "Value": "{value}"},
+        tints={"Write": "{writes.-1}", "Value": "{value}", "eu1": NEWEST_VALUE, "us1": NEWEST_VALUE},
         values=("private", "party"),
-        captions=dict.fromkeys(("eu1", "us1"), "{versions.-1.-1.1} at {versions.-1.-1.0}"),
-        hidden_notes=("gets", "timer: log", "timer: election"),
+        captions=dict.fromkeys(("eu1", "us1"), SERVER_CAPTION),
+        hidden_notes=("gets timestamp", "timer: wait", "timer: log", "timer: election"),
     )
     return database
 

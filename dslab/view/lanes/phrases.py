@@ -41,6 +41,15 @@ def value_phrase(value: Any) -> str:
     return shorten(in_words(value), LONGEST_VALUE)
 
 
+def result_phrase(result: Any) -> str:
+    """Returns what a client gets. Of a transaction as in Spanner, that is the values read or the commit timestamp."""
+    if isinstance(result, dict) and result.keys() == {"timestamp", "wrote"}:
+        return f"timestamp {value_phrase(result['timestamp'])}"
+    if isinstance(result, dict) and result.keys() == {"timestamp", "read"} and isinstance(result["read"], dict):
+        return shorten(", ".join(map(result_phrase, result["read"].values())), LONGEST_VALUE)
+    return "nothing" if result is None else value_phrase(result)
+
+
 def field_phrase(name: str, value: Any, before: Any = None) -> str:
     """Returns a field with its value. Of a dict that is too long, only what differs from `before` is kept."""
     name = name.replace("_", " ").strip()

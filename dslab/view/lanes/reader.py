@@ -15,7 +15,7 @@ from dslab.view.tints import Tints
 
 from .latencies import TRIGGER_US, Latencies
 from .notes import NoteFilter
-from .phrases import message_phrase, network_fault, node_fault, partition_sides, value_phrase
+from .phrases import message_phrase, network_fault, node_fault, partition_sides, result_phrase
 from .states import States
 from .steps import Lane, Message, SpanChange, Step
 from .text import one_line
@@ -157,8 +157,7 @@ class StepReader:
             step.spans.append(SpanChange(name, "waits", event.kind == "invoke"))
         step.continues = event.kind == "write"
         if event.kind == "complete":
-            result = event.detail["result"]
-            step.news = step.caption = (one_line(f"gets {'nothing' if result is None else value_phrase(result)}"),)
+            step.news = step.caption = (one_line(f"gets {result_phrase(event.detail['result'])}"),)
             step.tint = self._arrived_tint
 
     def _note_tally(self, tally: Tally, step: Step) -> None:

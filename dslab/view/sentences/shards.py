@@ -15,7 +15,7 @@ PROPOSED = {"locked": "to lock the keys", "prepared": "to vote yes", "decided": 
             "applied": "to apply the writes", "read": "a read's timestamp"}
 LOGGED = {
     "locked": ("locks its keys", "It coordinates the transaction {writes}."),
-    "prepared": ("locks its keys and votes yes", "Its prepare timestamp is {timestamp}."),
+    "prepared": ("locks its keys and votes yes", "Its vote is in its log."),
     "decided": ("decides on timestamp {timestamp}", "The decision is in its log. The keys are still locked."),
     "applied": ("applies the writes", "The new versions have timestamp {timestamp}. The locks are released."),
 }
@@ -35,6 +35,7 @@ class Shards(Teller):
         self.choices: dict[tuple[str, float], str] = {}     # how a transaction has come by a proposed timestamp
         self.stopped: list[str] = []
         self.order = self.anomaly = ""
+        self.confirmed: float | None = None     # the timestamp of the last write whose client has its result
         self.early: tuple[float, int] | None = None     # the highest timestamp confirmed too soon, and when
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -52,9 +53,13 @@ class Shards(Teller):
             took_ms = (event.time_us - self.facts.invoked[node.id, event.detail["number"]]) / 1000
             self._note_confirmation(event)
             confirmed = f"is confirmed after {took_ms:.0f} ms"
+            previous, self.confirmed = self.confirmed, event.detail["result"]["timestamp"]
+            reason = ""
+            if previous is not None and previous < self.confirmed:
+                reason = f"Its timestamp {self.confirmed} is higher than the previous write's, {previous}."
             said = say((f"{node.id}'s {_code(event.detail['result']['wrote'])} {confirmed}",
-                        f"{node.id}'s commit {confirmed}"), "")
-            return turning(said, "commits", event.id, major=True)
+                        f"{node.id}'s commit {confirmed}"), reason)
+            return turning(said, "commits", event.id, major=True, why=True)
         changed = changed_state(event)
         if "proposal" in changed and (proposal := node.fields["proposal"]) and proposal[0] == "decided":
             _, name, timestamp = proposal
@@ -151,7 +156,7 @@ class Shards(Teller):
 
     def tell_situation(self) -> str | None:
         if self.stopped:
-            return f"Group `{self.stopped[0]}` has no working majority, so new writes to its keys must wait."
+            return f"Group `{self.stopped[0]}` has no working majority. A new election or write cannot succeed there."
         for name, leader in list(self.waiting.items()):
             node = self.scene.nodes[leader]
             if not node.leads or name in node.state.get("waited", ()):

@@ -20,7 +20,8 @@ from dslab.protocols import spanner
 # ![](system.svg)
 #
 # Ada's client c1 writes both keys in a single transaction, using strict two-phase locking and two-phase commit. In our
-# model, every lock, vote and decision is first recorded in a log.
+# model, every lock, vote and decision is first recorded in a log. The coordinator also gives the transaction a
+# timestamp, and replies only once that time has passed. You will see below why it needs this commit wait.
 #
 # 1. When the lab opens, or after *Start over*, group us has voted yes, but the coordinator eu has not yet decided.
 #    Click its leader eu1 and choose *Crash*. Does the transaction end?
@@ -75,7 +76,7 @@ Lab(spanner.questions.with_timestamps(database), schedule=spanner.questions.HAST
 
 # %% name="spanner-break" tags=["play"] done=["answered('album photo' where client == 'c2') and not had('skew')", "did('skew', 'eu1' where offset == 90) then answered('album photo')", "did('skew', 'eu1' where offset == 1000) then answered('album photo')"] fold=true targets=["*Play*", "*Start over*; eu1", "*Start over*; eu1"]
 Lab(spanner.database(), schedule=spanner.questions.party(), start=10, until=600, beside="has", request="album photo",
-    tab="TrueTime", title="Commit wait")
+    hide_properties=True, tab="TrueTime", title="Commit wait")
 
 # %% [markdown] name="spanner-break-answer" tags=["play"]
 # <details><summary>Answer</summary>
