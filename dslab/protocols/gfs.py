@@ -37,6 +37,7 @@ class Lease:
     """{target} may order the appends to the chunk for {ms} ms."""
 
     ms: int
+    label = "lease"
 
 
 @message
@@ -89,7 +90,7 @@ class Master(Node):
     """Knows where the chunk is, and grants or extends its lease. It never sees a record."""
 
     shown_as = ("chunks",)
-    staging = Staging(omitted=("PutReply",), hidden_notes=("timer", "empty"))
+    staging = Staging(omitted=("PutReply",), hidden_notes=("timer", "empty", "gets"))
 
     def on_locate(self, sender: str, m: Locate) -> None:
         self.send(PRIMARY, Lease(LEASE))  # R15

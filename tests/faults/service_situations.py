@@ -108,7 +108,8 @@ CLAIMS = {
         serves(t, a) and t.delivers(a, b) and t.get(b, "role") == "backup"
     ),
     rf"(\w+) is the primary while {FAULT}(?:, but lacks (\w+)'s order (.*))?\.": serves_alone,
-    r"This is a split brain(: n1 and n2 have different orders)?\.": lambda t, differ: (
+    r"n1 and n2 both act as the primary, which is called a split brain\."
+    r"( They have different orders\.)?": lambda t, differ: (
         serves(t, "n1") and serves(t, "n2") and bool(differ) == (t.get("n1", "orders") != t.get("n2", "orders"))
     ),
     r"The storage (accepted|rejected) (\w+)'s token (\d+) after "

@@ -7,7 +7,7 @@ from importlib import import_module
 import pytest
 
 from dslab import Lab, Network, System, at, show_detector
-from dslab.protocols import chandy_lamport, chord, failover, leases, raft, transfer, two_phase_commit
+from dslab.protocols import chandy_lamport, chord, failover, leases, raft, shop, transfer, two_phase_commit
 from dslab.protocols.failover import synchronous
 from dslab.protocols.mapreduce import theory as mapreduce
 from dslab.protocols.mapreduce.protocol import Scheduler
@@ -175,13 +175,13 @@ def test_a_repeated_reduce_task_is_not_said_to_have_lost_its_pairs() -> None:
     assert dict(draft.turns.values())["r1 is reassigned to w3"].startswith("w3 has already reported back.")
 
 
-@pytest.mark.parametrize(("resumed", "effect"), [(1_400, "It repeats what"), (4_000, "It overwrites x=2, which")])
+@pytest.mark.parametrize(("resumed", "effect"), [(1_400, "repeats a value that"), (4_000, "replaces x=2, which")])
 def test_an_old_leaders_write_names_what_it_replaces(resumed: int, effect: str) -> None:
     first, second = leases.elected.WRITES
     faults = [at(300, "pause", node="n3"), at(resumed, "resume", node="n3")]
     schedule = sorted([first, {**second, "at": 2_500}, *faults], key=lambda action: action["at"])
     words = told(Lab(leases.elected.cluster(ask_store=False), schedule=schedule, until=resumed + 100))
-    assert f"store accepts x=1 from the old leader n3 / {effect} n2 wrote in the newer epoch 2." in words
+    assert f"store accepts x=1 from the old leader n3 / This {effect} came from the newer leader n2." in words
 
 
 def test_a_moved_decision_is_called_as_its_arrow_is_labelled() -> None:
@@ -208,3 +208,21 @@ def test_a_ring_names_the_owners_after_a_join_and_a_partition() -> None:
     words = told(Lab(chord.dht.ring(), seed=1, schedule=schedule, until=6_000))
     assert "! n8 is the new owner of blues / The ring is whole again" in words
     assert "! song has two owners: n1 and n5 / The servers form 2 separate rings" in words
+
+
+def test_two_primaries_are_told_by_the_clients_that_they_answer() -> None:
+    split = told(Lab(failover.cluster(), schedule=failover.cases.SPLIT_BRAIN, until=3_700))
+    assert "n2 answers c1, while n1 answers c2 / Both act as the primary, because n2 could not tell a pause" in split
+    crash = sorted([*failover.cases.ORDERS, at(1_170, "crash", node="n1")], key=lambda action: action["at"])
+    assert "while n1 answers" not in told(Lab(failover.cluster(), schedule=crash, until=3_700))
+
+
+def test_a_refusal_is_compared_only_with_a_request_that_was_answered_at_once() -> None:
+    def knows_sales(client: str, action: str, seat: str | None, owners: dict[str, str | None], waited: bool) -> str:
+        if seat and owners[seat]:
+            return "taken"
+        return "refuse" if waited else "ask"
+
+    prompt = told(Lab(shop.cluster(decide=knows_sales), schedule=shop.cases.CUT, until=2_500))
+    assert "n3 answered buy A1 at once, but not buy A2" in prompt
+    assert "at once, but not" not in told(Lab(shop.cluster(), schedule=shop.cases.CUT, until=2_500))

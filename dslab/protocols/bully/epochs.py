@@ -141,7 +141,7 @@ def epochs_grow(world):
     world.memory["written"] = len(store.written)
     for epoch, command, leader in store.written[already:]:
         if epoch != store.epoch:
-            return violation(f"{leader}, leader of epoch {epoch}, wrote {command} in epoch {store.epoch}",
+            return violation(f"the old leader {leader} wrote {command} after epoch {store.epoch} had begun",
                              nodes=[store.id, leader], expected=f"writes from epoch {store.epoch}",
                              found=f"epoch {epoch}")
     return None

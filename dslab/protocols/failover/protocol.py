@@ -50,7 +50,7 @@ class Server(Node):
         order=("c2", "n1", "c1", "n2"),  # only c1 talks to both servers, so no orders cross
         labels={"ClientRequest": "order {command}", "ClientReply": ("{result}", "rejected")},
         tints={"ClientRequest": "{command}"},
-        hidden_notes=("gets", "timer: heartbeat"),
+        hidden_notes=("gets", "timer: heartbeat", "timer: retry"),
         omitted=("Heartbeat",),  # one that brings a new order is still drawn
     )
     role: str

@@ -138,6 +138,7 @@ def _showing(store: type[Store], reduces: int) -> type[Store]:
     """The store, showing each output file under its own name."""
     files = {name: property(partial(_content, name)) for name in job.names("r", reduces)}
     declared = {"shows": (*files, "temporary"), "caption": _store_captions(list(files))}
+    declared["tint"] = tuple(f"{{{name}?}}output" for name in files)  # the result stands out among idle workers
     return type(store.__name__, (store,), {**files, **declared})
 
 
@@ -147,7 +148,7 @@ class User(Client):
     shows = ("finished", "job_lines", "job_reduces")
     shown_as = ("job",)
     caption = ("{finished?}job finished", "waiting")
-    staging = Staging(captions={COORDINATOR: "assigns tasks"})
+    staging = Staging(captions={COORDINATOR: "assigns tasks"}, values=("output",))
     job_lines: Sequence[str] = ()
     job_reduces = 1
 

@@ -20,10 +20,9 @@ class Worker(Node):
 
     durable = {"executions": 0}
     shows: tuple[str, ...] = ("task", "holds")
-    caption = ("{task=none?}idle, holds pairs of {holds}", "{task=none?}idle",
-               "runs {task}, holds pairs of {holds}", "runs {task}")
-    # A worker has the colour of its task, or else of its newest pairs. A task that runs twice thus shows twice.
-    tint = ("{task=none?}{holds.-1}", "{task=none?}", "{task}")
+    caption = ("{task=none?}holds {holds}", "{task=none?}idle", "runs {task}, holds {holds}", "runs {task}")
+    # Only a busy worker has a colour, that of its task. A task that runs twice thus shows twice.
+    tint = ("{task=none?}", "{task}")
     job_lines: Sequence[str] = ()
     job_reduces = 1
     executions: int

@@ -80,7 +80,8 @@ class Tasks(Teller):
             self._is_finished = True
             unreported = (f"But {task} has not been reported as done." for task in self._open if task.startswith("r"))
             reason = next(unreported, None) or self._why_repeated() or "It may read the output files now."
-            return turning(say(said[0], reason), "job finished", major=True, why=True)
+            headlines = (*self._correct_counts(m.target), said[0])
+            return turning(say(headlines, reason), "job finished", major=True, why=True)
         if m.type == "Write" and m.fields.get("append"):
             headline = f"{m.source} appends directly to the file {m.fields['file']}"
             said = say(headline, "An append adds its line even if the file already contains it.")
@@ -89,15 +90,25 @@ class Tasks(Teller):
             return SILENT
         file = str(m.fields["to"])
         old, new = self.facts.state_before.get(m.target, {}).get(file), self.scene.nodes[m.target].state.get(file)
-        reason = said[1]
+        headline, reason = f"{m.source} renames its temporary file to `{file}`", said[1]
         if old and old == new and m.fields["file"] not in self.facts.state_before[m.target].get("temporary", ()):
             reason = f"{file} stays the same."  # this request is a copy or a retry, so nothing ran twice
         elif old and old == new:
-            reason = f"{file} stays the same, because both executions produced the same lines."
+            headline = f"{m.source} replaces {file} with an identical file"
+            reason = f"{file} ran again, and both executions produced the same lines."
         elif old:
             reason = f"{file} already existed, and it changes."
-        said = say(f"{m.source} renames its temporary file to `{file}`", reason)
-        return turning(said, "renames", m.source, file, major=bool(old), why=bool(old))
+        return turning(say(headline, reason), "renames", m.source, file, major=bool(old), why=bool(old))
+
+    def _correct_counts(self, client: str) -> tuple[str, ...]:
+        """Returns headlines that say so if the output files hold the counts of the client's text, and else none."""
+        text = " ".join(self.scene.nodes[client].state.get("job_lines", ()))
+        expected = sorted(f"{word} {count}" for word, count in Counter(text.split()).items())
+        files = [node.state.get(task) for task in self._workers for node in self.scene.nodes.values()]
+        stored = sorted(str(line) for lines in files if isinstance(lines, list) for line in lines)
+        if not stored or stored != expected:
+            return ()
+        return f"The counts are correct: `{', '.join(stored)}`", "The job ends with the correct counts"
 
     def _why_repeated(self) -> str | None:
         """Names the outage during which all the reassignments happened, if there is one."""

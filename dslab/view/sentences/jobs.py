@@ -35,6 +35,11 @@ class Jobs(Teller):
                            f"The job in its memory is lost, and {self.client.id} does not resubmit it.")
             if event.kind == "restart":
                 return say("The coordinator restarts", "The job is lost, unless the coordinator has saved it on disk.")
+        if event.kind == "drop" and event.message is not None:
+            lost = self.reading.messages[event.message]
+            if lost.type == "Put" and not self.scene.obstacle(lost.source, lost.target):
+                return say(f"The message with {_code(lost.fields['record'])} to {lost.target} is lost",
+                           "An append succeeds only if every replica replies in time.")
         if event.kind not in ("deliver", "timer"):
             return None
         me, sent = event.node or "", self.facts.sent_in.get(event.id, [])

@@ -9,7 +9,7 @@ from dslab.sim.wording import listed
 
 from ..scene import NodeScene
 from ..words import Said, in_words, say, shorten
-from .teller import Teller, TurningPoint, turning
+from .teller import Facts, Teller, TurningPoint, turning
 
 HOW = {"at once": "It did not ask any other server.", "waited": "No majority replied in time.",
        "majority": "The request is committed, so a majority has it."}
@@ -18,9 +18,16 @@ HOW = {"at once": "It did not ask any other server.", "waited": "No majority rep
 class Shops(Teller):
     """Tells what servers with the word "shop" do for their clients."""
 
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._commands: dict[str, object] = {}  # each client's latest
+        self._answered_at_once: dict[tuple[str, str], object] = {}  # the latest such command, by server and client
+
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         for client, (_, result, how) in _new(node, old, "replied"):
             refuses = result == "refuse"
+            if how == "at once" and not refuses and client in self._commands:
+                self._answered_at_once[node.id, client] = self._commands[client]
             does = "rejects the request from" if refuses else f"replies `{shorten(in_words(result), 20)}` to"
             said = say(f"{node.id} {does} {client}", HOW.get(str(how), ""))
             return turning(said, "replies", node.id, how, refuses, major=how != "majority", why=True, times=4)
@@ -35,6 +42,8 @@ class Shops(Teller):
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind == "invoke":
+            self._commands[str(event.node)] = event.detail["command"]
         if event.kind == "complete" and event.detail["result"] == "refuse" and event.cause is not None:
             return self._refusal(event, self.facts.sender(self.reading.events[event.cause]))
         if not isinstance(said, TurningPoint) or said.kind != "replies" or not said.major:
@@ -45,8 +54,12 @@ class Shops(Teller):
         """Ends the story of a request that a server without a majority has refused."""
         if server is None or not self.scene.is_up(server) or self.scene.reaches_majority(server):
             return None
-        said = say(f"{event.node} receives a refusal from {server}",
-                   f"{server} cannot reach a majority, and its replica {self._replica(server)}.")
+        client = str(event.node)
+        headlines = [f"{client} receives a refusal from {server}"]
+        answered, refused = self._answered_at_once.get((server, client)), self._commands.get(client)
+        if answered and answered != refused:
+            headlines.insert(0, f"{server} answered `{answered}` at once, but not `{refused}`")
+        said = say(tuple(headlines), f"{server} cannot reach a majority, and its replica {self._replica(server)}.")
         return turning(said, "refused", event.id, major=True, why=True)
 
     def _replica(self, server: str) -> str:

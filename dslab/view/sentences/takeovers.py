@@ -22,6 +22,7 @@ class Takeovers(SoleTeller):
         self._confirmed: dict[tuple[str, int], tuple[Any, bool]] = {}  # by request: the order, and if it was copied
         self._ordered: dict[tuple[str, int], Any] = {}  # the order of each request
         self._acknowledged: list[Any] = []  # the orders whose acknowledgement has arrived
+        self._rival_clients: dict[str, str] = {}  # whom each server answered last while both were primaries
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
@@ -70,6 +71,8 @@ class Takeovers(SoleTeller):
             return turning(said, "resumes replaced", major=True, why=True)
         if event.kind == "restart" and event.node == backup.id:
             self._outlasted_crash |= {(client, number) for client, (number, _) in _waiting(first.state).items()}
+        if event.kind == "deliver" and event.node in self.nodes:
+            return self._division(event, *((first, backup) if event.node == first.id else (backup, first)))
         if event.kind != "complete" or event.cause is None:
             return None
         if "waiting" in first.state and self.facts.sender(self.reading.events[event.cause]) == first.id:
@@ -120,8 +123,8 @@ class Takeovers(SoleTeller):
         if why := self.scene.condition(other.id):
             lacks = next((f", but lacks {other.id}'s {_named(order)}" for order in others if order not in own), "")
             return f"{primary.id} is the primary while {why}{lacks}."
-        differ = f": {primary.id} and {other.id} have different orders" if own != others else ""
-        return f"This is a split brain{differ}."
+        differ = " They have different orders." if own != others else ""
+        return f"{primary.id} and {other.id} both act as the primary, which is called a split brain.{differ}"
 
     def _sent(self, event: Event, kind: str) -> list[MessageRecord]:
         sent = self.facts.sent_in.get(event.id) or self.facts.sent_once_saved(event)
@@ -173,6 +176,21 @@ class Takeovers(SoleTeller):
             reason = f"{other.id} does not have it yet. The next heartbeat will carry it."
         said = say(f"{node.id} confirms {_named(order)} to {client}", reason)
         return turning(said, f"{node.id} confirms", order, why=True, times=5)
+
+    def _division(self, event: Event, node: NodeScene, other: NodeScene) -> Said | None:
+        """Tells that two primaries answer different clients, when one of them confirms an order."""
+        replies = [m for m in self._sent(event, "ClientReply") if m.fields["ok"]]
+        if not (replies and node.leads and other.leads):
+            return None
+        client = self._rival_clients[node.id] = replies[0].target
+        other_client = self._rival_clients.get(other.id, client)
+        if other.status != "up" or other_client == client:
+            return None
+        backup = self.nodes[1]
+        why = f", because {backup} could not tell a pause from a crash" if self._misread_pause else ""
+        said = say(f"{node.id} answers {client}, while {other.id} answers {other_client}",
+                   f"Both act as the primary{why}.")
+        return turning(said, "two primaries", event.id, major=True, why=True, times=4)
 
 
 class Detectors(SoleTeller):

@@ -58,7 +58,7 @@ show_detector(failover.recordings.five_minutes(), predict=Prediction(**failover.
 # 1. Click n1 and choose *Crash*, without pressing play first. Which orders does n2 have when it takes over?
 # 2. Press *Start over*. *Pause* n1, wait until n2 has `d`, and *Resume* n1. Which server answers each client?
 
-# %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1' where at <= 1200) then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 30"] fold=true targets=["n1", "*Start over*; n1"]
+# %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1' where at <= 1200) then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 900"] fold=true targets=["n1", "*Start over*; n1"]
 Lab(failover.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED, beside="has",
     title="A backup that decides alone")
 
@@ -83,7 +83,7 @@ Lab(failover.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.CON
 # 4. Click n2 and choose *Restart*. Watch the waiting order.
 
 # %% name="dead-wait" tags=["play"] done=["answered('b')", "answered('b') then did('crash', 'n1') then n2.role == 'primary'", "did('crash', 'n2' where at < 1150) then wait 150", "did('restart', 'n2') then answered('b')"] fold=true targets=["*Play*", "n1", "*Start over*; n2", "n2"]
-Lab(failover.synchronous.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.ORDERED, beside="has",
+Lab(failover.synchronous.cluster(), schedule=failover.cases.ORDERS[1:], start=failover.cases.ORDERED, beside="has",
     title="A primary that waits")
 
 # %% [markdown] name="dead-wait-answer" tags=["play"]
@@ -209,7 +209,7 @@ compare_timeouts(choose_timeout)
 # 2. Press *Start over*. *Pause* n1, wait until n2 has `d`, and *Resume* n1. Could a better function always prevent the
 #    split brain?
 
-# %% name="dead-own" tags=["play"] done=["did('crash', 'n1') and n2.role != 'primary' then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 30"] fold=true targets=["n1", "*Start over*; n1"]
+# %% name="dead-own" tags=["play"] done=["did('crash', 'n1') and n2.role != 'primary' then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 900"] fold=true targets=["n1", "*Start over*; n1"]
 Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED,
     beside="has", title="Your backup")
 

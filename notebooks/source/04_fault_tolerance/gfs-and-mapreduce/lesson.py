@@ -26,7 +26,7 @@ from dslab.protocols.mapreduce import Finished, Run
 # Below, servers s1 to s3 store one chunk, and s1 becomes the primary.
 
 # %% name="job-predict" tags=["predict"] fold=true
-Lab(gfs.one_chunk(), schedule=gfs.ONE_LOSS, until=1_200, predict=Prediction(**gfs.SAME_POSITION),
+Lab(gfs.one_chunk(), schedule=gfs.ONE_LOSS, start=350, until=1_200, predict=Prediction(**gfs.SAME_POSITION),
     picture="Lanes", title="One chunk of GFS")
 
 # %% [markdown] name="job-play-task" tags=["play"]
@@ -54,14 +54,14 @@ Lab(gfs.one_chunk(), schedule=gfs.ONE_LOSS, until=1_200, predict=Prediction(**gf
 # ![](tasks.svg)
 #
 # Below, client c1 has started a job with three lines of input. Map tasks m1 to m3 are complete, and each worker holds
-# the pairs from one of them. w3 has begun reduce task r1, whose output file will also be called r1.
+# the pairs from one of them, as in "holds m3". w3 has begun reduce task r1, whose output file will also be called r1.
 #
 # 1. Click w3, choose *Pause*, and wait until the store holds r1 and r2. Which tasks run again?
 # 2. Click w3 and choose *Resume*. Does the file r1 change?
 # 3. Change `word_count()` to `word_count(worker=mapreduce.variants.Appending)` and repeat both steps. These workers
 #    append directly to the output file.
 
-# %% name="job-play" tags=["play"] done=["did('pause', 'w3') and not store.r1 then store.r1 and store.r2 and w3.status == 'paused'", "did('pause', 'w3') and not store.r1 then did('resume', 'w3') and store.r1 and store.r2 then wait 1000", ""] targets=["w3", "w3", ""]
+# %% name="job-play" tags=["play"] done=["did('pause', 'w3') and not store.r1 then store.r1 and store.r2 and w3.status == 'paused'", "did('pause', 'w3') and not store.r1 then did('resume', 'w3') and store.r1 and store.r2 then delivered('Rename', 'w3', 'store') or violated()", ""] targets=["w3", "w3", ""]
 Lab(mapreduce.word_count(), start=1_400, until=3_000, title="Count the words")
 
 # %% [markdown] name="job-play-answer" tags=["play"]

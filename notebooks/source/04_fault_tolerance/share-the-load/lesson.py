@@ -26,10 +26,10 @@ from dslab.protocols import balancing
 # 2. Click s1 and choose *Pause*. Are its requests lost?
 # 3. Click s3 and choose *Cut off*. Can s2 keep up alone?
 # 4. Click s2 and choose *Crash*. What happens to its queue?
-# 5. Press *Heal*. Click s1 and choose *Resume*.
+# 5. Press *Heal*. Click s1 and choose *Resume*. When does b1 use s1 and s3 again?
 
 # %% name="balance-play" tags=["predict"] done=["did('restart', 's2') and not 's2' in b1.used then 's2' in b1.used", "did('pause', 's1') then not 's1' in b1.used", "did('partition') and side('s3') == ['s3'] then b1.used == ['s2'] and s2.load >= 8", "b1.used == ['s2'] then did('crash', 's2') then not 's2' in b1.used then wait 100", "not 's1' in b1.used and not 's3' in b1.used and had('partition') then had('heal') and had('resume', 's1') and 's1' in b1.used and 's3' in b1.used"] fold=true targets=["s2", "s1", "s3", "s2", "*Heal*; s1"]
-Lab(balancing.website.cluster(), schedule=[at(750, "crash", node="s2")], start=750, tab="Queues",
+Lab(balancing.website.cluster(), schedule=[at(750, "crash", node="s2")], start=790, tab="Queues",
     predict=Prediction(**balancing.questions.AFTER_A_CRASH), title="A model of a load balancer")
 
 # %% [markdown] name="balance-play-answer" tags=["predict"]
@@ -39,6 +39,7 @@ Lab(balancing.website.cluster(), schedule=[at(750, "crash", node="s2")], start=7
 # 2. No, they wait until s1 resumes.
 # 3. No, s2 completes fewer than six requests per second, yet it still passes its checks.
 # 4. The queue is lost. With no servers left, b1 then refuses all requests.
+# 5. As in step 1, each of them must first pass two checks in a row.
 #
 # </details>
 
