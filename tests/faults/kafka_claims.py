@@ -78,11 +78,11 @@ CLAIMS = {
     r"(b\d) (.*) / The controller lists (.*) as in sync for partition (\d)": lambda t, name, verb, listed, partition: (
         me(t).in_sync[int(partition)] == names(listed) and (name in listed) == ("again" in verb)
     ),
-    r"(b\d) is in sync again, as a follower": lambda t, name: any(
+    r"(b\d) (?:is in sync again, as a follower|has deleted .* is now in sync again)": lambda t, name: any(
         name in me(t).in_sync[partition] and name != t.event.node for partition in me(t).leads
     ),
     r"(b\d) remains the leader of partition (\d)": lambda t, name, partition: int(partition) in t.get(name, "leads"),
-    r"(b\d) is in sync again.* / It had to delete (.*) to match": has_deleted,
+    r"(b\d) has deleted (.*) / It had to match": has_deleted,
     r"(c\d) fell silent and was removed": lambda t, name: any(
         name not in broker.members for broker in brokers(t) if t.up(broker.id)
     ),

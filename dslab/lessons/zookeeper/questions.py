@@ -33,7 +33,7 @@ SESSION_RUNS_OUT = {
          "ends."),
     ],
     "right": "session",
-    "reveal": 640, "shuffle": True,
+    "reveal": 690, "shuffle": True,
 }
 
 HERD_WAKES = {**WAKE_UPS, "reveal": 1_200}

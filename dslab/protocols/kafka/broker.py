@@ -84,7 +84,6 @@ class Broker(Controller):
     )
     shown_as = ("broker", "kafka")
     caption: ClassVar[Any] = (
-        "{epochs.1?}{is_controller?}[crown] leads {leads}, controller",
         "{epochs.1?}[crown] leads {leads}",
         "{leads?}{is_controller?}[crown] leader, controller",
         "{leads?}[crown] leader",

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim.case import at
+from dslab.sim.staging import Staging
 
 from .cases import BACKLOG, PAIRS, SIX_ORDERS, STEADY_ORDERS
 from .properties import shipped_once
@@ -18,8 +19,10 @@ def keys(*, pairs: bool = False, **settings: Any) -> dict[str, Any]:
 
     `settings` are passed to `kafka.cluster`.
     """
+    system = cluster(**{"partitions": 3, "consumers": 1, **settings})
+    system.staging = Staging(labels={"OffsetCommit": ""})  # commits are the subject of the next part
     return {
-        "system": cluster(**{"partitions": 3, "consumers": 1, **settings}),
+        "system": system,
         "schedule": [at(200, "pause", node="c1"), *(PAIRS if pairs else SIX_ORDERS)],
         "start": 230,
         "request": "ann=7",

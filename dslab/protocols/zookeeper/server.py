@@ -48,7 +48,12 @@ class Server(Peer):
     shows = ("role", "phase", "leader", "vote", "accepted_epoch", "epoch", "log", "commit_index", "zxid", "tree",
              "sessions")  # fmt: skip
     shown_as = ("znodes", "log", "zab")
-    caption = ("{role=looking?}looking, votes {vote}", "{phase=broadcast?}{role}, epoch {epoch}", "{phase}")
+    caption = (
+        "{role=looking?}looking, votes {vote}",
+        "{phase=broadcast?}{epoch=1?}{role}",  # epochs matter only once there has been a second leader
+        "{phase=broadcast?}{role}, epoch {epoch}",
+        "{phase}",
+    )
     staging = Staging(picture="Cluster")
     session_timeout: float = SESSION_TIMEOUT
 

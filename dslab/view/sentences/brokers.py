@@ -57,6 +57,8 @@ class Brokers(Teller):
             return say(
                 f"{event.node} sends {order}", "It contacts the broker that it believes is the partition's leader."
             )
+        if event.kind == "complete" and event.node in self.nodes:
+            return SILENT  # the acknowledgement has just been told
         if event.kind not in ("deliver", "timer") or event.node is None or event.node not in self.nodes:
             return None
         me, new = event.node, self.scene.nodes[event.node].state
@@ -146,12 +148,14 @@ class Brokers(Teller):
             joined = {*new["in_sync"][partition]} - {*old["in_sync"][partition], me}
             if joined and int(partition) in new["leads"]:
                 name = min(joined)
+                headline: str | tuple[str, ...] = f"{name} is in sync again, as a follower"
                 reason = f"{me} remains the leader of partition {partition}."
                 if deleted := self._deleted.pop((name, partition), None):
-                    reason = f"It had to delete {_orders(deleted)} to match the leader {me}'s log."
+                    headline = f"{name} has deleted {_orders(deleted)}", f"{name} has deleted {len(deleted)} orders"
+                    reason = f"It had to match the leader {me}'s log, and is now in sync again."
                 # Where the leader has never changed, this is routine.
                 is_news = new["epochs"][partition] > 0
-                said = say(f"{name} is in sync again, as a follower", reason)
+                said = say(headline, reason)
                 return turning(said, "in sync", name, partition, major=is_news, why=is_news)
         return None
 

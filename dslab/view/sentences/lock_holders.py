@@ -102,11 +102,13 @@ class LockHolders(Teller):
                     f"{counted(len(woken), 'client was', 'clients were').capitalize()} woken by a watch: "
                     f"{listed(sorted(woken))}."
                 )
+            does = "acquires"
             if woken and new["node"] == "/lock" and (overtaken := self._paused_waiters()):
-                why = f"It gets there before {overtaken[0]}, which is paused and cannot react to its watch."
+                does = f"overtakes {overtaken[0]} and acquires"
+                why = f"{overtaken[0]} is paused, so it cannot react to its watch."
             self._rejections.pop(me, None)
             token = "" if new["token"] is None else f" with token {new['token']}"
-            said = say(f"{me} acquires the lock{token}", why)
+            said = say(f"{me} {does} the lock{token}", why)
             return turning(said, "takes", me, self._committed, major=True, why=bool(woken), times=8)
         if new["wakeups"] > old["wakeups"]:
             self._woken = list(dict.fromkeys([*self._woken, me]))

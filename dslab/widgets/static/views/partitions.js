@@ -117,7 +117,7 @@ function shippedList(doc, work, colourOf) {
  * @type {(ctx: Context, tables: HTMLElement[], partitions: KafkaPartition[]) => HTMLElement}
  */
 function partitionsKey(ctx, tables, partitions) {
-  const { doc } = ctx;
+  const { doc, store } = ctx;
   const marks = [
     [".ds-acked", acknowledgedMark(ctx), "acknowledged"],
     [".is-high-water", h(doc, "i", { class: "ds-high-water" }), "high-water mark"],
@@ -125,9 +125,14 @@ function partitionsKey(ctx, tables, partitions) {
     [".ds-conflicting", h(doc, "i", { class: "ds-entry-sample is-conflicting" }), "the leader lacks it"],
     [".is-aborted", h(doc, "i", { class: "ds-entry-sample is-uncommitted is-aborted" }), "aborted"],
   ].filter(([selector]) => tables.some((table) => table.querySelector(selector)));
-  // Among several partitions, the minimum is worth its room once a replica is out of sync.
+  // A calm lab mentions the minimum only when it is not met, and other labs when there is room or a replica lags.
+  const inSync = (/** @type {KafkaPartition} */ { replicas }) => replicas.filter(({ isInSync }) => isInSync).length;
   const { needs = 1 } =
-    partitions.find(({ replicas }) => partitions.length === 1 || replicas.some(({ isInSync }) => !isInSync)) ?? {};
+    partitions.find((partition) =>
+      store.calm
+        ? inSync(partition) < partition.needs
+        : partitions.length === 1 || inSync(partition) < partition.replicas.length,
+    ) ?? {};
   return h(
     doc,
     "p",

@@ -13,7 +13,7 @@ import { ensembleAt } from "./znodes/data.js";
 /** @import { ClientSession, Ensemble, Znode } from "./znodes/data.js" */
 
 const ZNODES_IN_A_COLUMN = 5;
-const SESSIONS_IN_FULL = 5;
+const SESSIONS_IN_FULL = 4;
 const FILE_LINES_IN_VIEW = 20;
 const COUNTDOWN_FROM = 0.5; // of a session's timeout; pings keep a healthy one above it
 
@@ -95,7 +95,7 @@ function treeRemark(doc, { server, differing, sessions }) {
     "p",
     { class: "ds-quiet" },
     server && `${server}’s tree${others}`,
-    wakeups > 0 && h(doc, "b", {}, ` ${countText(wakeups, "wake-up")}`),
+    wakeups > 1 && h(doc, "b", {}, ` ${countText(wakeups, "wake-up")}`),
   );
 }
 
@@ -217,6 +217,6 @@ function fileLine(ctx, [client, text, token = null, stored]) {
       unseen(doc, " with token "),
       h(doc, "small", {}, token > 9999 ? `…${String(token).slice(-2)}` : valueText(token)),
     ],
-    !stored && unseen(doc, ", rejected"),
+    !stored && h(doc, "b", {}, " rejected"),
   );
 }

@@ -35,15 +35,16 @@ from dslab import ZooKeeperLab
 # The client that creates the ephemeral node `/lock` is the *lock holder*. It runs its job, which writes lines to a
 # shared file, and then deletes the node.
 #
-# This lab models three ZooKeeper servers, without TCP and with shorter timeouts. Here, jobs never finish. A padlock
-# marks any client that believes it holds the lock.
+# This lab models one ZooKeeper server, z1, without TCP and with shorter timeouts. Here, jobs never finish. A padlock
+# marks any client that believes it holds the lock. A client is `SUSPENDED` while it has no connection, and its session
+# is `LOST` once it has ended.
 #
 # 1. Click c1 and choose *Restart*. Press *Request* and *Send*, so that c1 asks for the lock again.
 # 2. Click c2 and choose *Pause*. Follow its session bar in *Tree*. Who gets the lock?
 # 3. Click c2 and choose *Resume*. What happens to the file?
 
 # %% name="frees-predict" tags=["predict"] done=["did('restart', 'c1') then c1.job == 'waiting' and c1.state == 'CONNECTED'", "did('pause', 'c2') then c1.holding and c2.holding and c1.written >= 1", "did('resume', 'c2') then violated()"] fold=true targets=["c1; *Request*", "c2", "c2"]
-Lab(**scenes.crashed_holder(), tab="Tree", predict=Prediction(**questions.SESSION_RUNS_OUT))
+Lab(**scenes.crashed_holder(nodes=1), tab="Tree", predict=Prediction(**questions.SESSION_RUNS_OUT))
 
 # %% [markdown] name="frees-predict-answer" tags=["predict"]
 # <details><summary>What happened?</summary>

@@ -27,7 +27,7 @@ from dslab.lessons.zookeeper.recipes import wait_for_turn
 #
 # 1. Press *Heal*. What does c1 learn?
 
-# %% name="ensemble-follower" tags=["predict"] done=["did('heal') then c1.job == 'idle' and c1.state == 'CONNECTED'"] fold=true targets=["*Heal*"]
+# %% name="ensemble-follower" tags=["predict"] done=["did('heal') then c1.state == 'LOST'"] fold=true targets=["*Heal*"]
 Lab(**scenes.cut_off_follower(), tab="Tree", predict=Prediction(**questions.CUT_OFF_FOLLOWER))
 
 # %% [markdown] name="ensemble-cut-task" tags=["play"]

@@ -10,7 +10,7 @@
 # %% name="order-setup"
 from dslab import Lab, Prediction, at
 from dslab.lessons.kafka import questions
-from dslab.protocols.kafka import scenes
+from dslab.protocols.kafka import cases, scenes
 
 try:
     from confluent_kafka import Consumer, Producer
@@ -34,7 +34,8 @@ READER = {"group.id": "shop", "auto.offset.reset": "earliest", "enable.auto.comm
 #
 # Kafka spreads a topic's load over several logs, each with its own offsets. Each of these shards is called a
 # *partition*, which has nothing to do with a network partition. A partition's leader accepts new messages, and its
-# followers copy them.
+# followers copy them. A follower that keeps up is *in sync*. If a leader fails, one broker, the *controller*, chooses
+# such a follower to replace it.
 #
 # A message can have a *partition key*, or key for short. The producer's *partitioner* computes a hash of the key,
 # modulo the number of partitions. Here p1 sends six orders, with the customer as the key.
@@ -48,7 +49,7 @@ READER = {"group.id": "shop", "auto.offset.reset": "earliest", "enable.auto.comm
 
 # %% name="order-predict" tags=["predict"] done=["did('crash', 'b1') then 0 in b2.leads", "did('restart', 'b1') and not b1.registered then b1.registered then wait 300"] fold=true targets=["b1", "b1"]
 scene = scenes.keys() | {"start": 1150}
-scene["schedule"] = [*scene["schedule"], at(1200, "resume", node="c1")]
+scene["schedule"] = [at(1, "pause", node="c1"), *cases.SIX_ORDERS, at(1200, "resume", node="c1")]
 Lab(**scene, tab="Partitions", predict=Prediction(**questions.KEYS_IN_MODEL))
 
 # %% [markdown] name="order-predict-answer" tags=["predict"]

@@ -12,7 +12,7 @@
 # %% name="twice-setup"
 from dslab import Lab, Prediction, at
 from dslab.lessons.kafka import questions
-from dslab.protocols.kafka import scenes
+from dslab.protocols.kafka import cases, scenes
 
 try:
     from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
@@ -51,8 +51,8 @@ def next_message(consumer):
 # 2. Click c1 and choose *Pause*. Watch c2 take over.
 
 # %% name="twice-predict" tags=["predict"] done=["did('restart', 'c2') and c2.assigned == [] then c2.assigned == [1]", "did('pause', 'c1') then c2.assigned == [0, 1]"] fold=true targets=["c2", "c1"]
-scene = scenes.group()
-scene["schedule"] = [*scene["schedule"], at(450, "crash", node="c2")]
+scene = scenes.group() | {"start": 480}
+scene["schedule"] = [*cases.orders(6, every=50, keys=("ann", "eve")), at(450, "crash", node="c2")]
 Lab(**scene, tab="Partitions", predict=Prediction(**questions.GROUP_IN_MODEL))
 
 # %% [markdown] name="twice-group-task" tags=["explain"]
