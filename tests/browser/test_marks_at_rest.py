@@ -102,6 +102,26 @@ def test_no_round_of_many_arrows_is_left_standing(page: Page) -> None:
     assert 0 < max(counts) <= 8
 
 
+def test_a_round_of_many_equal_messages_has_one_label(page: Page) -> None:
+    system = pbft.cluster(latency=10, disk=0)
+    lab = Lab(system, schedule=[at(0, "request", command="x=1")], until=200, picture="Cluster", details=False)
+    on_a_laptop(page, lab)
+    seek(page, 35_000)
+    expect(page.locator(".dslab-message")).to_have_count(12)
+    expect(page.locator(".dslab-message:not(.is-folded)")).to_have_count(1)
+
+
+def test_a_tally_is_about_the_number_on_which_replicas_disagree(page: Page) -> None:
+    case = pbft.cases.ONE_MORE_NODE
+    system = pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2, latency=10, disk=0)
+    on_a_laptop(page, Lab(system, schedule=case.schedule, until=100, picture="Cluster", details=False))
+    seek(page, 62_000)
+    for server, quorum in ("n2", ["n1", "n2", "n3"]), ("n4", ["n1", "n4", "n5"]):
+        seats = page.locator(f".ds-tally[data-of={server}] .ds-tally-taken")
+        expect(seats).to_have_count(3)
+        assert sorted(seats.all_text_contents()) == quorum
+
+
 @pytest.mark.parametrize("gesture", ["hover", "key", "tap"])
 def test_a_fault_on_the_timeline_is_named_on_demand(browser: Browser, gesture: str) -> None:
     with browser.new_context(has_touch=gesture == "tap") as context:

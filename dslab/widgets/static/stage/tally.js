@@ -24,6 +24,7 @@ const LANE_SEAT_HEIGHT = 14;
 const TOOLS = { left: 220, right: 112, bottom: 40 }; // the buttons in the upper corners
 const CROWN_HALF = 17;
 const MOST_REFUSALS = 4;
+const NUMBERED_NOUNS = ["prepares", "commits"];
 
 /** @type {WeakMap<object, Map<string, number[]>>} for each trace and server, the events that change its tally */
 const tallyEvents = new WeakMap();
@@ -35,9 +36,10 @@ const tallyEvents = new WeakMap();
  * @param {string} id
  * @param {number} event
  * @param {boolean} asking
+ * @param {number | null} subject the sequence number that the captions are about, which PBFT's tally must match
  * @returns {Tally | null}
  */
-export function tallyAt(trace, id, event, asking) {
+export function tallyAt(trace, id, event, asking, subject) {
   const column = trace.events.tallies ?? [];
   if (!tallyEvents.has(trace)) {
     const byServer = new Map([...trace.spec.servers, ...(trace.spec.clients ?? [])].map((node) => [node, []]));
@@ -45,11 +47,13 @@ export function tallyAt(trace, id, event, asking) {
     tallyEvents.set(trace, byServer);
   }
   const changes = tallyEvents.get(trace).get(id) ?? [];
-  const latest = changes.findLast((i) => i <= event);
+  /** @param {Tally} tally */
+  const isWanted = ({ noun, about }) => subject === null || !NUMBERED_NOUNS.includes(noun) || about === `#${subject}`;
+  const latest = changes.findLast((i) => i <= event && (!column[i].length || column[i].some(isWanted)));
   if (latest === undefined) return null;
   const isRecent = trace.time(event) - trace.time(latest) <= TALLY_LINGER_US;
   /** @type {Tally[]} */
-  const shown = column[latest].filter((tally) => isRecent || tally.status === "waiting");
+  const shown = column[latest].filter((tally) => isWanted(tally) && (isRecent || tally.status === "waiting"));
   // A phase that has just ended says more than the next one, as long as that has counted nobody.
   const tally = shown.findLast(({ counted }) => counted.length) ?? shown.at(-1) ?? null;
   return asking && tally?.noun !== "votes" ? null : tally;
@@ -186,7 +190,8 @@ export function createTallyLayer(doc, isOnLanes) {
     for (const [id, { tally, emblem }] of views) {
       const place = layout.places.get(id);
       if (!tally || !place || layout.many || (isOnLanes && tally.status !== "waiting")) continue;
-      const refusals = isOnLanes ? [] : refusalPieces(tally, place, layout);
+      const isOutvoted = tally.status === "reached" && NUMBERED_NOUNS.includes(tally.noun); // the seats say enough
+      const refusals = isOnLanes || isOutvoted ? [] : refusalPieces(tally, place, layout);
       drawn.set(id, [...seatPieces(tally, place, layout, Boolean(emblem), isOnLanes), ...refusals]);
     }
     const next = JSON.stringify([...drawn].map(([id, pieces]) => [layout.places.get(id), pieces, views.get(id).tally]));
