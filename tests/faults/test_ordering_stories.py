@@ -11,6 +11,7 @@ from dslab.protocols import (
     failover,
     flooding,
     gfs,
+    highest_id,
     leases,
     lost_requests,
     mapreduce,
@@ -27,6 +28,7 @@ from dslab.protocols.leases.theory import PROOF as FENCING
 from dslab.protocols.lost_requests.theory import Deduplicating
 from dslab.protocols.mutual_exclusion.variants import IgnoresNames
 from dslab.view.narrate import narrate_with_story
+from tests.browser.course_labs import course_labs
 
 from .situations import false_situations
 from .stories import story_lines
@@ -354,3 +356,25 @@ def test_attributes_of_odd_types_raise_nothing(word):
     run, _ = told(System(Odd, 2), [], 500)
     assert not run.stopped
     assert narrate_with_story(run.reading)[1].error is None
+
+
+def told_in(lab):
+    return "\n".join(story_lines(lab, lab._tree[lab.branch]))
+
+
+def test_a_broadcast_ends_by_naming_the_servers_that_needed_a_relay():
+    [(_, relayed), (_, direct)] = sorted(course_labs("rely-again", "rely-predict"))
+    assert "n4 and n5 got it from n2, not from the sender n1." in told_in(relayed)
+    assert "got it from" not in told_in(direct)
+
+
+@pytest.mark.parametrize(("crash_ms", "outcome"), [(80, "nothing printed"), (140, "page printed")])
+def test_an_unknown_outcome_is_told_with_what_the_printer_did(crash_ms, outcome):
+    schedule = [*rpc.cases.PRINT, *rpc.cases.restart(crash_ms, "n1")]
+    lab = Lab(rpc.cluster(server=rpc.SavesFirst), schedule=schedule, until=1_000)
+    assert f"The call ends with UNKNOWN: {outcome}" in told_in(lab)
+
+
+def test_a_follower_chooses_the_highest_number_that_it_knows():
+    lab = Lab(highest_id.cluster(3, latency=10, clients=0), until=100)
+    assert "Of the numbers that n1 knows, 3 is the highest." in told_in(lab)

@@ -38,7 +38,7 @@ class Server(Node):
     shown_as = ("election", "rounds")
     caption = ("{role=follower?}follows {leader}", "{role=candidate?}heard {heard}, candidate", "{role}")
     tint = "{leader}"    # a server takes the colour of the number that it has chosen
-    staging = Staging(hidden_notes=("heard", "candidate"))
+    staging = Staging(values=("n1", "n2", "n3"), hidden_notes=("heard", "candidate"))
     starters = ()        # names of those who call an election at the start
     timeout = TIMEOUT
 

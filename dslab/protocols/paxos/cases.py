@@ -15,6 +15,9 @@ from . import protocol as paxos
 
 RETRY = (1_000, 2_000)           # ms; long after what the schedules do
 TURN_MS = 15                     # between two ballots in a duel: less than the two message delays of a phase
+# With these lanes, p1's Accept is still in sight when p2 has its promises, so that a student can drag it.
+COMPACT_LANES = Staging(hidden_notes=("ballot", "promises", "accepts"), unlabelled=("Prepare", "Accepted"),
+                        rejected=("Accept",))
 
 
 def stage(acceptors=3, *, proposers=2, retry=RETRY, **options):

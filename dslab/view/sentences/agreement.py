@@ -211,7 +211,9 @@ class Agreement(Teller):
             said = say(headline, self._lie(event, digest) or in_vain or usual)
             return turning(said, "gives number", node.term, why=True)
         headline = _numbered(f"{me} accepts", digest, number)
-        return say(headline, in_vain or "It tells the others so that they can check they received the same request.")
+        said = say(headline, in_vain or "It tells the others so that they can check they received the same request.")
+        is_calm_start = str(number) == "1" and node.term == 0 and event.id < self._first_treason
+        return turning(said, "accepts", why=True, times=1) if is_calm_start else said
 
     def _lie(self, event: Event, digest: Any) -> tuple[str, ...]:
         """Says to whom a primary sends another request than the one that it has numbered."""

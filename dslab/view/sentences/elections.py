@@ -243,6 +243,8 @@ class Elections(Teller):
         if said and node.role in LEADING and old.get("role") not in LEADING:
             told = self._why_it_wins(event, node, said[0])
             return turning(told, "wins", node.id, node.era, major=True, why=True) if told else None
+        if event.kind == "timer" and old.get("role") in STANDING and (choice := _highest_choice(node)):
+            return turning(choice, "chooses", node.fields["leader"], why=True)
         if old.get("role") in ASKING and node.term == term_of(old) and (leader := node.fields.get("leader")):
             said = say(f"{node.id} follows {leader} again",
                        "It only asked and did not increment its term, so it disrupts no one.")
@@ -390,3 +392,13 @@ def _reaches(scene: Scene, server: str) -> str:
 def recency(node: NodeScene) -> tuple[int, int]:
     """What makes a log newer: the term of its last entry, then its length."""
     return (term_of(node.log[-1]) if node.log else 0, node.last_index)
+
+
+def _highest_choice(node: NodeScene) -> Said | None:
+    """Tells of a server that follows the one with the highest number that it has heard."""
+    heard, leader = node.fields.get("heard"), node.fields.get("leader")
+    if not isinstance(heard, dict) or not isinstance(leader, str) or leader not in heard:
+        return None
+    if not all(isinstance(number, int) for number in heard.values()) or heard[leader] < max(heard.values()):
+        return None
+    return say(f"{node.id} chooses {leader}", f"Of the numbers that {node.id} knows, {heard[leader]} is the highest.")

@@ -33,15 +33,16 @@ def majority(n):
 #
 # ![](rounds.svg)
 #
-# Below, a quorum is three of the four servers, and nobody lies yet. Following the paper, the lab calls each server a
-# `replica`, and each one except the primary a `backup`. Raft's followers respond only to the leader. Press play and
-# watch how, in PBFT, every server sends to every other.
+# Below, a quorum is three of the four servers, and nobody lies yet. Since the primary counts without sending
+# `Prepare`, two of these messages are enough. Following the paper, the lab calls each server a `replica`, and each one
+# except the primary a `backup`. Raft's followers respond only to the leader. Press play and watch how, in PBFT, every
+# server sends to every other.
 #
 # In the lab's messages, the number that the primary assigns is the field `sequence`. The field `number` is something
 # else: it counts each client's own requests, and the notes call it the request's timestamp.
 
 # %% name="liars-calm" tags=["play"] fold=true
-Lab(pbft.cluster(4, latency=10, disk=0), schedule=pbft.cases.CALM.schedule, start=15, until=200, title="Nobody lies")
+Lab(pbft.cluster(4, latency=10, disk=0), schedule=pbft.cases.CALM.schedule, start=26, until=200, title="Nobody lies")
 
 # %% [markdown] name="liars-predict-task" tags=["predict"]
 # ### Is a majority enough?
@@ -52,7 +53,7 @@ Lab(pbft.cluster(4, latency=10, disk=0), schedule=pbft.cases.CALM.schedule, star
 # %% name="liars-predict-five" tags=["predict"] fold=true
 case = pbft.cases.ONE_MORE_NODE
 five = pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2, latency=10, disk=0)
-Lab(five, schedule=case.schedule, until=case.until, start=27,
+Lab(five, schedule=case.schedule, until=case.until, start=16,
     predict=Prediction(**pbft.questions.THREE_OF_FIVE), title="One Byzantine server among five")
 
 # %% [markdown] name="liars-explain" tags=["explain"]
@@ -82,7 +83,7 @@ Lab(five, schedule=case.schedule, until=case.until, start=27,
 byzantine = ["n1"]
 
 Lab(pbft.cases.four_servers(), schedule=pbft.cases.lies_of(byzantine), until=400,
-    start=25, title="How many may lie?")
+    start=16, title="How many may lie?")
 
 # %% [markdown] name="liars-play-answer" tags=["play"]
 # <details><summary>What happened?</summary>
@@ -170,7 +171,7 @@ dslab.verify("byzantine-quorum", quorum, dslab.pbft.steps.counting, like=dslab.p
 # see whether both clients get their replies.
 
 # %% name="liars-own" tags=["play"] fold=true
-Lab(pbft.steps.counting(quorum, 5, clients=2), schedule=pbft.cases.ONE_MORE_NODE.schedule, start=25, until=400,
+Lab(pbft.steps.counting(quorum, 5, clients=2), schedule=pbft.cases.ONE_MORE_NODE.schedule, start=16, until=400,
     title="Your quorums")
 
 # %% [markdown] name="liars-round-task" tags=["play"]

@@ -61,7 +61,7 @@ Lab(one_proposer, schedule=paxos.cases.CALM.schedule[:1], start=15, until=100, t
 # %% name="paxos-predict-own-mind" tags=["predict"] done=["did('delay' where type == 'Accept' and source == 'p1' and target == 'a2') then p2.chosen == 'w'"] fold=true targets=["*Start over*; p1>a2:Accept below promised 1.p2 at a2"]
 case = paxos.cases.OWN_MIND
 two_proposers = paxos.cases.stage()
-two_proposers.staging = two_proposers.staging._replace(unlabelled=("Prepare", "Accepted"))
+two_proposers.staging = paxos.cases.COMPACT_LANES
 Lab(two_proposers, schedule=case.schedule, until=case.until, start=118,
     predict=Prediction(**paxos.questions.OWN_MIND), title="p2 wants w")
 
@@ -80,7 +80,7 @@ Lab(two_proposers, schedule=case.schedule, until=case.until, start=118,
 # %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"] fold=true targets=["*Step*"]
 case = paxos.cases.OWN_MIND
 stubborn = paxos.cases.stage(proposer=paxos.variants.OwnValueProposer)
-stubborn.staging = stubborn.staging._replace(unlabelled=("Prepare", "Accepted"))
+stubborn.staging = paxos.cases.COMPACT_LANES
 Lab(stubborn, schedule=case.schedule, until=case.until, start=118, title="p2 proposes its own value")
 
 # %% [markdown] name="paxos-break-answer" tags=["play"]
@@ -196,7 +196,7 @@ dslab.verify("paxos-value", value_to_propose, dslab.paxos.steps.proposing, like=
 case = paxos.steps_cases.SECOND_ASKS
 requests = [action for action in case.schedule if action["do"] == "request"]
 yours = paxos.steps.proposing(value_to_propose, clients=2).replace(network=Network(latency=10), disk=0)
-Lab(yours, schedule=requests, start=25, until=case.until, picture="Cluster", title="Your proposers")
+Lab(yours, schedule=requests, start=15, until=case.until, picture="Cluster", title="Your proposers")
 
 # %% [markdown] name="paxos-explain-end" tags=["explain"]
 # ### Does it always terminate?
