@@ -44,8 +44,8 @@ Lab(local_reads.cluster(3, latency=10, poll_every=500), schedule=local_reads.cas
 # %% name="histories-predict-other-client" tags=["predict"] fold=true
 case = local_reads.cases.OTHER_CLIENT
 slow_reply = at(150, "link", source="n1", target="c1", latency=90)
-Lab(local_reads.cluster(3), seed=case.seed, schedule=[*case.schedule, slow_reply], until=case.until, start=238,
-    properties=[linearizable()], predict=Prediction(**local_reads.questions.SLOW_REPLY),
+Lab(local_reads.cluster(3, poll_every=500), seed=case.seed, schedule=[*case.schedule, slow_reply],
+    until=case.until, start=238, properties=[linearizable()], predict=Prediction(**local_reads.questions.SLOW_REPLY),
     picture="Cluster", tab="Operations", title="Another client reads")
 
 # %% [markdown] name="histories-explain-register" tags=["explain"]

@@ -252,7 +252,7 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 #
 # </details>
 
-# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 50 then c2.command == 'x'"] fold=true targets=["n1's lane beside gets 5 at c1", "n2"]
+# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 30 then c2.command == 'x'"] fold=true targets=["n1's lane beside gets 5 at c1", "n2"]
 Lab(quorum.with_plain_lanes(quorum.steps.reading(Reading, 3, clients=2), order=("c1", "n2", "n1", "n3", "c2")),
     schedule=[*quorum.cases.MISSED_WRITE, at(345, "request", client="c2", command="x", to="n3")],
     start=344, until=500, title="Your store")
