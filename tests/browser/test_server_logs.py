@@ -37,9 +37,8 @@ def test_entries_show_term_command_and_commit_and_a_long_log_counts_the_rest(pag
     assert texts(page, "[data-log=n1] .is-uncommitted") == ["1", "y=2"]
     assert texts(page, "[data-log=n4] .is-committed") == ["2", "x=3", "2", "x=4"]
     assert texts(page, "[data-log=n4] .is-earlier") == ["+3"]
-    expect(page.get_by_role("button", name="log holds entry 1, y=2, term 1, not committed, conflicting")).to_have_count(
-        2
-    )
+    name = "log holds entry 1, y=2, term 1, commit not known, conflicting"
+    expect(page.get_by_role("button", name=name)).to_have_count(2)
     expect(page.locator(".ds-log")).to_be_hidden()
 
 

@@ -40,10 +40,14 @@ def test_a_write_is_appended_acknowledged_committed_and_applied():
 def test_two_late_requests_split_the_vote_as_the_lesson_says(by):
     lab = dict(course_labs("raft-elect"))["raft-elect"]
     lab.delay(0, by=by, at=160)
-    assert_told_in_order(lab, "n3 votes for n1", "n1 wins term 1")
+    assert_told_in_order(lab, "n3 votes for n1", "n1 wins term 1", "Its own vote and n3's make a majority")
     assert "is split" not in story_of(lab)
     lab.delay(1, by=by, at=160)
-    assert_told_in_order(lab, "The vote in term 1 is split", "n3 wins term 2")
+    assert_told_in_order(lab, "The vote in term 1 is split")
+    assert ("Nobody wins term 1" in story_of(lab)) == (by < 400)  # the latest refusal has yet to arrive
+    trace = lab.trace()
+    played_on = Lab(trace.source, seed=trace.seed, schedule=trace.schedule, until=1000)
+    assert_told_in_order(played_on, "The vote in term 1 is split", "n3 wins term 2")
 
 
 def test_a_follower_that_missed_nothing_does_not_catch_up():

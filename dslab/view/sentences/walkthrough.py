@@ -1,6 +1,7 @@
 """Tells the steps of Raft that other stories skip as routine, for a reader who sees them for the first time."""
 
 from dslab.sim import Event
+from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
 from ..words import Said, say
@@ -23,6 +24,11 @@ class Walkthrough(Teller):
             said = say(
                 f"The vote in {term_words(node)} is split", "Every server voted for itself, so none of them can win."
             )
+        elif "votes" in changed and self._is_split(node.term) and self._all_have_replied():
+            headline = f"Nobody wins {term_words(node)}: the vote is split"
+            said = say(headline, "Each candidate has only its own vote, because the others refused.")
+        elif "role" in changed and node.leads and node.term == 1 and (voter := self.facts.sender(event)):
+            return self._wins(node, voter, said[0])
         elif said[0].startswith(f"{node.id} votes for"):
             said = say(said[0], f"{node.id} has used its only vote in this term and resets its timer.")
         else:
@@ -33,6 +39,19 @@ class Walkthrough(Teller):
         """Whether every server is a candidate in this term."""
         servers = (self.scene.nodes[name] for name in self.scene.servers)
         return all(server.role == "candidate" and server.term == term for server in servers)
+
+    def _all_have_replied(self) -> bool:
+        """Whether every server has a reply from every other."""
+        servers = self.scene.servers
+        return all(len(self.scene.nodes[name].fields["votes"]) == len(servers) for name in servers)
+
+    def _wins(self, node: NodeScene, last_voter: str, headline: str) -> Said:
+        """Names the voters of the first leader. After a failed election, `Elections` tells why there was another."""
+        votes = self.facts.before[node.id]["votes"]
+        voters = [name for name in votes if votes[name] and name != node.id]
+        others = listed([f"{name}'s" for name in (*voters, last_voter)])
+        reason = f"Its own vote and {others} make a majority, so it needs no more."
+        return turning(say(headline, reason), "wins", node.id, node.era, major=True, why=True)
 
     def _replicates(self, node: NodeScene) -> Said:
         """Describes the entries that a server has just appended or applied."""

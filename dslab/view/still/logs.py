@@ -59,9 +59,9 @@ def draw_key(canvas: Canvas, scene: Scene) -> None:
     """Explains filled and dashed entries in the lower left corner, if that is free."""
     left, y = canvas.box.left + 2, canvas.box.bottom - 6
     is_judged = any("commit_index" in scene.nodes[server].fields for server in scene.servers)
-    if is_judged and canvas.claim(Box(left, y - 4, left + 104, y + 4)):
+    if is_judged and canvas.claim(Box(left, y - 4, left + 116, y + 4)):
         canvas.marks += [rect(left, y - 3.5, 7, 7, INK2, ""), centred(left + 32, y, "committed", size=8)]
-        canvas.marks += [rect(left + 61, y - 3.5, 7, 7, PAPER, INK2, "2 1.5"), centred(left + 86, y, "not yet", size=8)]
+        canvas.marks += [rect(left + 61, y - 3.5, 7, 7, PAPER, INK2, "2 1.5"), centred(left + 92, y, "not known", size=8)]
 
 
 def _term_width(entry: object) -> float:
@@ -107,7 +107,7 @@ def draw_logs(canvas: Canvas, scene: Scene, box: Box, islands: list[Island], ask
     if not asking and any("commit_index" in node.fields for node in nodes):
         y = top + pitch * len(nodes) + 9
         canvas.marks += [rect(left, y - 3.5, 7, 7, INK2, ""), centred(left + 34, y, "committed", size=8)]
-        canvas.marks += [rect(left, y + 7.5, 7, 7, PAPER, INK2, "2 1.5"), centred(left + 26, y + 11, "not yet", size=8)]
+        canvas.marks += [rect(left, y + 7.5, 7, 7, PAPER, INK2, "2 1.5"), centred(left + 32, y + 11, "not known", size=8)]
 
 
 def _describe_log(node: NodeScene, first: int, asking: bool) -> str:
@@ -115,7 +115,7 @@ def _describe_log(node: NodeScene, first: int, asking: bool) -> str:
     for index, entry in enumerate(node.log[max(0, first - node.base) :], start=max(first, node.base) + 1):
         facts.append(f"entry {index} from term {term_of(entry)}" if term_of(entry) else f"entry {index}")
     if facts and not asking and "commit_index" in node.fields:
-        facts.append(f"committed up to entry {node.committed}" if node.committed else "nothing committed")
+        facts.append(f"committed up to entry {node.committed}" if node.committed else "no commit known")
     return f"{node.id}'s log{f' after entry {first}' if first else ''}: {', '.join(facts) or 'empty'}."
 
 

@@ -45,7 +45,7 @@ def storyboard(
     beside: str | None = None, broken: Sequence[str] = (),
     facts: dict[str, Any] | None = None, says: dict[int, Said] | None = None, system: System | None = None,
     picture: str | None = None, violations: Sequence[tuple[int, Violation]] = (), is_observed: bool = False,
-    only: int | None = None,
+    only: int | None = None, quorums: dict[str, int] | None = None,
 ) -> Storyboard:
     """Draws the key moments of a run.
 
@@ -63,6 +63,7 @@ def storyboard(
         violations: each with its event. A disagreement about one index is drawn as lanes, whatever the picture.
         is_observed: the run has neither a seed nor a schedule.
         only: an event whose frame takes the place of all key frames. The paragraph still tells the whole run.
+        quorums: how many servers each node waits for, where that is known.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
@@ -85,6 +86,7 @@ def storyboard(
         captions = [(fact, "") for fact, _ in captions]
     paragraph = _paragraph(reading, is_observed, frames, captions, "" if asking else _ending(last, facts), note)
     declared = wording(reading.trace, system)
+    declared.quorums = quorums or {}
     heading = text(PAD + 4, 30, title or f"{reading.trace.system}, seed {reading.trace.seed}", 15, INK, 650)
     heading += describe([f"Title: {title}" if title else ""])  # only this names the rule that a proof switches off
     if lanes := _lanes(reading, declared, picture, () if asking else violations, beside):

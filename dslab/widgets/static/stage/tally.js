@@ -17,13 +17,15 @@ import { boldCaptionWidth, captionWidth } from "./labelboxes.js";
  * @property {string} text
  */
 /** @typedef {Box & {kind: string, text: string}} TallyPiece */
+/** @typedef {Pick<Scene, "layout" | "views">} TallyScene */
+/** @typedef {{width: number, obstacles: Box[]}} Surroundings */
 
 const TALLY_LINGER_US = 100_000; // how long a decision stays in the picture
 const SEAT = { height: 17, gap: 2, padding: 5, most: 7 };
 const LANE_SEAT_HEIGHT = 14;
-const TOOLS = { left: 220, right: 112, bottom: 40 }; // the buttons in the upper corners
+const TOOLS = { left: 216, right: 112, bottom: 39 }; // the buttons in the upper corners
 const CROWN_HALF = 17;
-const MOST_REFUSALS = 4;
+const REFUSAL_ROW = 16;
 const NUMBERED_NOUNS = ["prepares", "commits"];
 
 /** @type {WeakMap<object, Map<string, number[]>>} for each trace and server, the events that change its tally */
@@ -81,37 +83,58 @@ function tallyTitles({ noun, about, need, status }) {
 /**
  * How far words may reach to the left and to the right of a server, between the heights `top` and `bottom`.
  * @param {Place} place
- * @param {Scene["layout"]} layout
+ * @param {Surroundings} around
  * @param {number} top
  * @param {number} bottom
  */
-function roomBeside(place, { places, width }, top, bottom) {
-  const edges = place.y + top < TOOLS.bottom ? TOOLS : { left: 3, right: 3 };
-  let [left, right] = [place.x - edges.left, width - edges.right - place.x];
-  for (const other of places.values()) {
-    const reach = (NODE.ring + 22) * other.scale;
-    if (other === place || other.y + reach < place.y + top || other.y - reach > place.y + bottom) continue;
-    const half = Math.abs(other.x - place.x) / 2 - 2;
-    if (other.x < place.x) left = Math.min(left, half);
-    else right = Math.min(right, half);
+function roomBeside({ x, y }, { width, obstacles }, top, bottom) {
+  const edges = y + top < TOOLS.bottom ? TOOLS : { left: 3, right: 3 };
+  let [left, right] = [x - edges.left, width - edges.right - x];
+  for (const box of obstacles.filter((other) => other.y < y + bottom && other.y + other.h > y + top)) {
+    if (box.x + box.w <= x) left = Math.min(left, x - box.x - box.w - 3);
+    else if (box.x >= x) right = Math.min(right, box.x - x - 3);
   }
   return { left, right };
 }
 
 /**
- * The row of seats above a server. With a crown, the title stands on its left and the seats on its right.
+ * What a server's tally must keep clear of: the other nodes with their words, and the tallies drawn so far. A server
+ * whose tally is still to come claims the space up to the middle between the two.
+ * @param {string} id
+ * @param {TallyScene} scene
+ * @param {(id: string) => Box[]} wordsOf seen from the middle of their node
+ * @param {Map<string, Box[]>} drawn
+ * @returns {Surroundings}
+ */
+function tallySurroundings(id, { layout, views }, wordsOf, drawn) {
+  const own = layout.places.get(id);
+  const others = [...layout.places].filter(([other]) => other !== id);
+  const obstacles = others.flatMap(([other, { x, y, scale }]) => {
+    const { tally, emblem } = views.get(other);
+    const r = NODE.ring * scale;
+    const head = tally || emblem ? r + SEAT.height + 3 : r;
+    const isRival = tally && !drawn.has(other) && Math.abs(y - own.y) < r;
+    const half = isRival ? Math.abs(x - own.x) / 2 : r;
+    const boxes = [{ x: -half, y: -head, w: 2 * half, h: head + r }, ...wordsOf(other), ...(drawn.get(other) ?? [])];
+    return boxes.map((box) => ({ ...box, x: x + box.x, y: y + box.y }));
+  });
+  return { width: layout.width, obstacles };
+}
+
+/**
+ * The row of seats above a server, with its title. A crown keeps its place, and the seats then follow it.
  * @param {Tally} tally
  * @param {Place} place
- * @param {Scene["layout"]} layout
+ * @param {Surroundings} around
  * @param {boolean} hasEmblem
  * @param {boolean} isOnLanes the row must then fit under the buttons, and has no title
  * @returns {TallyPiece[]}
  */
-function seatPieces(tally, place, layout, hasEmblem, isOnLanes) {
+function seatPieces(tally, place, around, hasEmblem, isOnLanes) {
   const { counted, need } = tally;
   const h = isOnLanes ? LANE_SEAT_HEIGHT : SEAT.height;
   const y = -NODE.ring * place.scale - h - (isOnLanes ? 0 : 3);
-  const { left, right } = roomBeside(place, layout, isOnLanes ? 0 : y, y + h);
+  const { left, right } = roomBeside(place, around, isOnLanes ? y + h - 1 : y, y + h);
   const gap = hasEmblem ? CROWN_HALF * place.scale + 2 : 0;
   const seat = Math.max(...["n0", ...counted].map(boldCaptionWidth)) + SEAT.padding;
   const count = Math.max(need ?? 0, counted.length);
@@ -120,46 +143,60 @@ function seatPieces(tally, place, layout, hasEmblem, isOnLanes) {
   const texts = fitsNames ? Array.from({ length: count }, (_, i) => counted[i] ?? "") : [number];
   const w = fitsNames ? seat : boldCaptionWidth(number) + SEAT.padding;
   const seatsWidth = texts.length * (w + SEAT.gap);
-  const titleRoom = hasEmblem ? left - gap : left + right - seatsWidth;
+  const titleRoom = hasEmblem ? Math.max(left, right - seatsWidth) - gap : left + right - seatsWidth;
   const titles = isOnLanes ? [] : tallyTitles(tally);
-  const title = titles.find((words) => captionWidth(words) + 4 <= titleRoom) ?? "";
-  const titleWidth = title ? captionWidth(title) + 4 : 0;
+  const title = titles.find((words) => tallyTextWidth(words) <= titleRoom) ?? "";
+  const titleWidth = title ? tallyTextWidth(title) : 0;
   const whole = titleWidth + seatsWidth;
   const centred = whole <= left + right ? Math.max(-left, Math.min(-whole / 2, right - whole)) : -whole / 2;
-  const start = hasEmblem ? -gap - titleWidth : centred;
-  const first = hasEmblem ? gap : start + titleWidth;
-  const row = { y, h };
+  const besideCrown = titleWidth <= left - gap ? -gap - titleWidth : gap + seatsWidth;
+  const first = hasEmblem ? gap : centred + titleWidth;
   const seats = texts.map((text, i) => ({
-    ...row,
     x: first + i * (w + SEAT.gap),
+    y,
     w,
+    h,
     text,
     kind: text ? "taken" : "free",
   }));
-  return title ? [{ ...row, x: start, w: titleWidth, text: title, kind: "title" }, ...seats] : seats;
+  const heading = { x: hasEmblem ? besideCrown : centred, y, w: titleWidth, h, text: title, kind: "title" };
+  return title ? [heading, ...seats] : seats;
 }
 
 /**
- * The refusals, one below the other, on the side of the server that has more room.
+ * The refusals, one below the other, on the side of the server that has more room. They take the longest form that
+ * fits; the last one only names who has refused.
  * @param {Tally} tally
  * @param {Place} place
- * @param {Scene["layout"]} layout
+ * @param {Surroundings} around
  * @returns {TallyPiece[]}
  */
-function refusalPieces({ refusals }, place, layout) {
+function refusalPieces({ refusals }, place, around) {
+  if (!refusals.length) return [];
   const radius = NODE.ring * place.scale;
-  const { left, right } = roomBeside(place, layout, -radius, radius);
-  const room = Math.max(left, right) - radius - 4;
-  const shown = refusals.slice(0, Math.min(MOST_REFUSALS, Math.floor((2 * radius + 4) / (SEAT.height - 1))));
-  return shown.flatMap((refusal, i) => {
-    const wordings = [`no: ${refusal}`, `no: ${refusal.split(" ")[0]}`];
-    const text = wordings.find((words) => captionWidth(words) + 4 <= room);
-    if (!text) return [];
-    const [w, h] = [captionWidth(text) + 4, SEAT.height - 1];
-    const x = right >= left ? radius + 4 : -radius - 4 - w;
-    return [{ x, y: (i - shown.length / 2) * h, w, h, text, kind: "refusal" }];
-  });
+  const names = refusals.map((refusal) => refusal.split(" ")[0]);
+  const forms = [
+    refusals.map((refusal) => `no: ${refusal}`),
+    refusals,
+    names.flatMap((name, i) => [`no: ${name}`, refusals[i].slice(name.length + 1)]),
+    names.map((name) => `no: ${name}`),
+    [`${names.length} refusals`],
+  ];
+  for (const lines of forms.filter(({ length }) => length * REFUSAL_ROW <= 2 * radius + 8)) {
+    const top = (-lines.length * REFUSAL_ROW) / 2;
+    const { left, right } = roomBeside(place, around, top, -top);
+    if (Math.max(...lines.map(tallyTextWidth)) > Math.max(left, right) - radius - 3) continue;
+    return lines.map((text, i) => {
+      const w = tallyTextWidth(text);
+      const x = right >= left ? radius + 3 : -radius - 3 - w;
+      return { x, y: top + i * REFUSAL_ROW, w, h: REFUSAL_ROW, text, kind: "refusal" };
+    });
+  }
+  return [];
 }
+
+/** @type {(text: string) => number} */
+const tallyTextWidth = (text) => captionWidth(text) + 4;
 
 /** @type {(doc: Document, piece: TallyPiece) => Element} */
 function tallyShape(doc, { x, y, w, h, text, kind }) {
@@ -184,15 +221,20 @@ export function createTallyLayer(doc, isOnLanes) {
   let drawn = new Map();
   let look = "";
 
-  /** @param {Pick<Scene, "layout" | "views">} scene */
-  function draw({ layout, views }) {
+  /**
+   * @param {TallyScene} scene
+   * @param {(id: string) => Box[]} [wordsOf] the captions and logs of a node
+   */
+  function draw(scene, wordsOf = () => []) {
+    const { layout, views } = scene;
     drawn = new Map();
     for (const [id, { tally, emblem }] of views) {
       const place = layout.places.get(id);
       if (!tally || !place || layout.many || (isOnLanes && tally.status !== "waiting")) continue;
+      const around = tallySurroundings(id, scene, wordsOf, drawn);
       const isOutvoted = tally.status === "reached" && NUMBERED_NOUNS.includes(tally.noun); // the seats say enough
-      const refusals = isOnLanes || isOutvoted ? [] : refusalPieces(tally, place, layout);
-      drawn.set(id, [...seatPieces(tally, place, layout, Boolean(emblem), isOnLanes), ...refusals]);
+      const refusals = isOnLanes || isOutvoted ? [] : refusalPieces(tally, place, around);
+      drawn.set(id, [...seatPieces(tally, place, around, Boolean(emblem), isOnLanes), ...refusals]);
     }
     const next = JSON.stringify([...drawn].map(([id, pieces]) => [layout.places.get(id), pieces, views.get(id).tally]));
     if (next === look) return;

@@ -11,14 +11,14 @@ from dslab.protocols import raft
 # 1. Press play and watch the election. How many votes does n1 need?
 # 2. Delay the "vote?" that reaches n2: drag its head below the point where n2 becomes a candidate. Why does n1 still
 #    win?
-# 3. In the same way, delay the "vote?" from n1 to n3. Who wins now, and in which term?
+# 3. In the same way, delay the "vote?" from n1 to n3. Why does nobody win this term?
 #
 # </details>
 
-# %% name="raft-elect" tags=["play"] done=["n1.role == 'leader'", "did('delay' where source == 'n1' and target == 'n2') then n2.role == 'candidate' then any(role == 'leader')", "did('delay' where source == 'n1' and target == 'n3') then count(role == 'candidate') == 3 then any(role == 'leader')"] fold=true targets=["*Play*", "n1>n2 below candidate at n2", "n1>n3 below candidate at n3"]
+# %% name="raft-elect" tags=["play"] done=["n1.role == 'leader'", "did('delay' where source == 'n1' and target == 'n2') then n2.role == 'candidate' then any(role == 'leader')", "did('delay' where source == 'n1' and target == 'n3') then count(role == 'candidate') == 3"] fold=true targets=["*Play*", "n1>n2 below candidate at n2", "n1>n3 below candidate at n3"]
 servers = raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0)
-servers.staging = Staging(labels={"Vote": ("{granted?}vote", "")}, omitted=("AppendEntries",))  # draws no refusals
-Lab(servers, seed=3951, picture="Lanes", title="One election")
+servers.staging = Staging(labels={"Vote": ("{granted?}vote", "")}, omitted=("AppendEntries",))  # a refusal gets no arrow
+Lab(servers, seed=3951, until=300, picture="Lanes", title="One election")
 
 # %% [markdown] name="raft-purpose" tags=["why"]
 # Paxos decides a single value, but a service has to agree on one command after another. Raft solves this problem.
@@ -38,7 +38,8 @@ Lab(servers, seed=3951, picture="Lanes", title="One election")
 # <details><summary>What happened?</summary>
 #
 # n1 needs two votes. When n2 times out and votes for itself, n1 still has its own vote and n3's. With both requests
-# delayed, every server votes for itself. Nobody wins term 1, and n3 wins term 2 because its timer expires first.
+# delayed, every server votes for itself. It then refuses the others, so nobody wins term 1. If you press play
+# again, n3 wins term 2 because its timer expires first.
 #
 # </details>
 #
@@ -76,7 +77,7 @@ Lab(servers, seed=3951, picture="Lanes", title="One election")
 # 1. Press *Partition*, click n1 and n2, and press *Cut 6 links*. Wait until the other side has elected its own leader.
 # 2. Press *Request*, and *Send* `x=1` from c1 to the new leader.
 # 3. In the same way, send `x=2` from c2 to n1. Which of the two requests gets a reply?
-# 4. Press *Heal*. What happens to `x=2` in n1's log? Committed entries are shown filled in.
+# 4. Press *Heal*. What happens to `x=2` in n1's log?
 # 5. Press play. Does `x=2` return?
 
 # %% name="raft-play" tags=["play"] done=["side('n1') == ['n1', 'n2'] and count(role == 'leader') == 2", "did('request', 'x=1' where client == 'c1' and to != 'n1' and state.role == 'leader') and side('n1') == ['n1', 'n2'] then answered('x=1')", "did('request', 'x=2', 'c2' where to == 'n1') and side('n1') == ['n1', 'n2'] then wait 700", "side('n1') == ['n1', 'n2'] and len(n1.log) >= 1 then did('heal') then n1.commit_index >= 1", ""] fold=true targets=["*Partition*; n1; n2; *Cut 6 links*", "*Request*", "*Request*", "*Heal*", "*Play*"]
@@ -395,7 +396,7 @@ Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, tab="Log", title="Yo
 
 # %% name="raft-again" tags=["play"] fold=true
 case = raft.cases.LONG_LOG
-Lab(raft.variants.voting(grant_vote, 3, clients=3), schedule=case.schedule, until=case.until, start=370, tab="Log",
+Lab(raft.variants.voting(grant_vote, 3, clients=3), schedule=case.schedule, until=580, start=381, tab="Log",
     title="Two logs and your votes")
 
 # %% [markdown] name="raft-summary" tags=["reflect"]
