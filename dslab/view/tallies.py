@@ -287,6 +287,8 @@ def _operations(now: Fields, old: Fields, scene: Scene) -> list[Tally]:
         earlier = _records(old.get(kind))
         for name, operation in _records(now.get(kind)).items():
             need = operation["need"] if type(operation.get("need")) is int else None
+            if need == 1:  # a replica that answers alone has nothing to count
+                continue
             tally = Tally(noun, str(operation.get("key")), _servers(operation.get(field), scene), need)
             if _has_quorum(kind, operation):
                 if not _has_quorum(kind, earlier.get(name, {})) and tally.counted:

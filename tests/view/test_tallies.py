@@ -179,6 +179,11 @@ def test_quorum_tallies_are_what_the_coordinators_counted():
     assert witnessed_decisions(quorum.cluster(3, server=Replica)) == {"replies", "acks"}
 
 
+def test_a_replica_that_answers_alone_has_no_tally():
+    _, tallies = shown(quorum.sessions.cluster(3, clients=2), 1, quorum.cases.LAGGING_REPLICA, until=400)
+    assert tallies == []
+
+
 def test_the_number_needed_is_left_out_once_a_server_ignores_its_quorum():
     class Hasty(raft.Server):
         def count_votes(self):
