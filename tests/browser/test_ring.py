@@ -158,7 +158,8 @@ def test_without_motion_and_in_forced_colours(browser: Browser, address: str):
     page = context.new_page()
     open_page(page, address)
     use_control(page, "end")
-    page.locator(".ds-hop-row").nth(1).click()
+    page.locator(".ds-hops-head select").select_option(index=1)
+    page.locator(".ds-hop-row").nth(2).click()
     bar, paper = (page.locator(s).first.evaluate("e => getComputedStyle(e).backgroundColor")
                   for s in (".ds-hop-bar", ".dslab-lab"))
     assert bar != paper

@@ -162,6 +162,12 @@ def available(truth):
     }
 
 
+def is_next_point(truth, key, name, point):
+    points = sorted({token for _, tokens in past(truth, "tokens") for token in tokens})
+    following = [token for token in points if token >= int(key)] + points
+    return int(key) in available(truth)[name] and following[0] == int(point) in truth.get(name, "tokens")
+
+
 def ever_placed(truth):
     return {key for _, keys in past(truth, "keys") for key in keys} | {
         item[0] for _, stored in past(truth, "stored") for item in stored.values()
@@ -371,6 +377,10 @@ CLAIMS = {
         successor(t, name) == after and t.up(skipped) and all(successor(t, other) != skipped for other in t.running())
     ),
     r"No running server has (?:key (\d+)|(\d+) keys)(?:, which only (.*) held| any more)\.": are_lost,
+    r"(\S+) belongs to (\w+)\.": lambda t, key, name: (
+        [holder for holder, table in shown(t, "table").items() if any(spells(key, held) for held in table)] == [name]
+    ),
+    r"It hashes to (\d+), and the next point on the ring is (\w+)'s, at (\d+)\.": is_next_point,
     r"Key (\d+) is available on (.*)\.": lambda t, key, who: (
         named(who) == {n for n, has in available(t).items() if int(key) in has}
     ),

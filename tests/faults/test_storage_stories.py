@@ -37,6 +37,7 @@ LESSONS = [  # the lab, a part of a turning point, a situation, and a change tha
         "By XOR distance, n4 (position 10) is the nearest running server to key 8.",
         ("n4", "n3"),
     ),
+    ("placement-own", "key1", "It hashes to 39, and the next point on the ring is n1's, at 40.", ("40", "210")),
     ("ring-copies-play", "n1 and n2 are down", "Its replicas n1 and n2 share a host.", ("n2", "n3")),
     ("merging-predict-operation", "twice", "Despite identical updates, the value is 3 at n1, but 6 at n2.", ("6", "3")),
     (

@@ -1,4 +1,5 @@
 // Reads labs' states from the standard input. Prints the hops of each lab's lookups, with the words that explain them.
+import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { assembleTrace, decodeChunk } from "../../dslab/widgets/static/shared/trace.js";
 import { lookupsAt, ringHistory } from "../../dslab/widgets/static/views/ring/data.js";

@@ -99,7 +99,8 @@ class Placements(Teller):
         fields = self.scene.nodes[holder].fields
         names = [str(name) for name in table_in(self.scene.nodes[holder].state.get("table"))]
         points = [(point, name) for name in self.nodes for point in positions_of(self.scene.nodes[name].fields)]
-        if len(names) != 1 or names[0].startswith("#") or not points:
+        are_all_running = all(map(self.scene.is_up, self.nodes))  # a crashed server does not show its points
+        if len(names) != 1 or names[0].startswith("#") or not points or not are_all_running:
             return None
         point, owner = min(points, key=lambda pair: distance(position, pair[0], fields))
         if owner != holder:

@@ -1,7 +1,7 @@
 // The choice behind a hop: which contacts the choosing server had, which it took, and what ruled out the others.
 
 import { distance, explainHop } from "./data.js";
-/** @import { Choice, Lookup } from "./types.js" */
+/** @import { Choice, Lookup, RingHistory } from "./types.js" */
 
 const CHOICE_VERDICTS = {
   chosen: "Chosen",
@@ -16,7 +16,7 @@ const CHOICE_VERDICTS = {
  * Judges the contacts that a server had when it chose a hop. Returns null if no table explains the hop.
  * @param {Lookup} lookup
  * @param {number} index of the hop
- * @param {object} history
+ * @param {RingHistory} history
  * @returns {Choice | null}
  */
 export function hopChoice(lookup, index, history) {

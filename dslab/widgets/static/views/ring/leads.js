@@ -47,9 +47,10 @@ function nearestUnasked(lookup, index, history) {
  * @returns {Lead | null}
  */
 export function resultLead(store, usual) {
-  // Without a heading, the reader is stepping through single events, or a property has failed.
-  if (!usual?.[0]) return null;
   const { trace, branch, cursor } = store;
+  // Without a heading, a property has failed, or the reader is stepping through events or has jumped to the last one.
+  const hasJumpedToEnd = !usual && cursor.event === trace.n - 1 && !trace.says(cursor.event) && !branch.truncated;
+  if (!branch.story || !(usual?.[0] || hasJumpedToEnd)) return null;
   const { lookup } = shownLookup(store, cursor);
   if (!lookup || lookup.joins || !["found", "failed"].includes(lookup.state)) return null;
   if (isRouteOutdated(lookup, ringHistory(trace), cursor.event)) return null;
@@ -58,8 +59,8 @@ export function resultLead(store, usual) {
   if (actsUs.some((us) => endedUs <= us && us <= cursor.time_us)) return null;
 
   const result = resultTurn(store, lookup);
-  if (!result || result.headline === usual[0]) return null;
-  return [result.headline, result.reason, `Latest: ${usual[0]}.`];
+  if (!result || result.headline === usual?.[0]) return null;
+  return [result.headline, result.reason, usual ? `Latest: ${usual[0]}.` : ""];
 }
 
 /**

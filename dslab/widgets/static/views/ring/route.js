@@ -1,8 +1,19 @@
 // Under the sentence of a calm lab: the table of the server that is choosing, and afterwards one row per step.
 
 import { h } from "../../shared/format.js";
-import { distance, distanceText, explainHop, hopSentence, hopSign, hopTitle } from "./data.js";
-import { keyText, linkWords, positionFor, ringHistory, silent } from "./data.js";
+import {
+  distance,
+  distanceText,
+  explainHop,
+  hopSentence,
+  hopSign,
+  hopTitle,
+  keyText,
+  linkWords,
+  positionFor,
+  ringHistory,
+  silent,
+} from "./data.js";
 import { isHopExamined, isRouteOutdated, shownLookup } from "./selection.js";
 import { choiceTable, choiceTableElement } from "./table.js";
 import { redrawn } from "./tabs.js";

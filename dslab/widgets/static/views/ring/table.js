@@ -4,7 +4,7 @@
 // successor below it. In Kademlia, the line is at the top, and the choice is the nearest server not yet asked.
 
 import { h } from "../../shared/format.js";
-import { contactsOf, distance, distanceText, explainHop, keyText, positionFor, silent } from "./data.js";
+import { contactsOf, distance, distanceText, explainHop, keyText, positionFor } from "./data.js";
 /** @import { ChoiceRow, ChoiceTable, Hop, Lookup, RingHistory } from "./types.js" */
 
 const MOST_TABLE_ROWS = 6; // as many as the lesson's fingers, and as fit under the controls of Put and get
