@@ -81,7 +81,7 @@ class Calls(Teller):
             status, call, self.open_call = event.detail["result"], self.open_call, None
             self._status = _code(status)
             headline = f"The call ends with {self._status}"
-            if call and status == "UNKNOWN":  # the caller cannot see the paper, but the reader should
+            if call and status == "UNKNOWN" and status in call.statuses:  # the reader, unlike n1, may see the paper
                 headline = f"The call ends with {self._status}: {'page' if call.printed else 'nothing'} printed"
             said = say(headline, call.explain(str(status)) if call else "")
             return turning(said, "call ends", event.id, major=True, why=status != "OK")
