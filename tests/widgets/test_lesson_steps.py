@@ -16,7 +16,8 @@ from dslab.authoring.lint.conditions import slips_in
 from tests.browser.course_labs import course_labs, edited_lab
 from tests.browser.step_gestures import GESTURES, require_gestures
 from tests.sections import shipped_sources
-from tests.widgets.step_cases import CASES, LEAVES_EARLY, PLAY
+from tests.widgets.attempts import LEAVES_EARLY, PLAY
+from tests.widgets.step_cases import CASES
 
 Judge = Callable[[Lab, str], int | None]
 PLAYED_US = 10_000_000
