@@ -202,6 +202,10 @@ CLAIMS = {
     r"(\w+) is leader, and (.*) from an earlier term is not committed yet\.": lambda t, name, what: (
         inherited(t, name, what) > 0
     ),
+    r"(\w+) has (.*) from an earlier term, but does not know yet that it is committed\.": lambda t, name, what: (
+        inherited(t, name, what) > 0
+        and any((t.get(other, "commit_index") or 0) > t.get(name, "commit_index") for other in t.servers)
+    ),
     r"A majority holds (.*) from an earlier term, but (\w+) has not committed it yet\.": lambda t, what, name: (
         inherited(t, name, what) > len(members(t, name)) / 2
     ),

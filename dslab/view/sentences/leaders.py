@@ -145,7 +145,10 @@ def _backlog(scene: Scene, leader: NodeScene) -> str | None:
     entry = leader.entry_at(leader.committed + 1)
     if "commit_index" in leader.fields and 0 < term_of(entry) < leader.term:
         what = f"`{payload(entry)}` from an earlier term"
-        if is_majority(len(scene.holders(leader.committed + 1, entry)), scene):
+        holders = scene.holders(leader.committed + 1, entry)
+        if any(scene.nodes[name].committed > leader.committed for name in holders):
+            return f"{leader.id} has {what}, but does not know yet that it is committed."
+        if is_majority(len(holders), scene):
             return f"A majority holds {what}, but {leader.id} has not committed it yet."
         return f"{leader.id} is leader, and {what} is not committed yet."
     slots = leader.fields.get("slots")

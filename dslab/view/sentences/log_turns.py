@@ -144,7 +144,7 @@ class LogTurns(Teller):
                 "commits early",
             )
         if 0 < term_of(entries[0]) < node.term:
-            return _minor(
+            return _major(
                 headline, "The last entry is from its own term, so the earlier ones commit with it.", "commits old"
             )
         if payload(entries[-1]) == "no-op":

@@ -288,9 +288,9 @@ dslab.verify("raft-commit", new_commit_index, dslab.raft.variants.committing, li
 # This is the run in which a leader that only counts lost `x=1` after telling c1 that it was done. Now the leaders use
 # your function.
 #
-# 1. Click n1 and choose *Crash*. When does c1 get its reply?
+# 1. Click n1 and choose *Crash*. When is c1's reply sent?
 
-# %% name="commit-own" tags=["play"] done=["did('crash', 'n1' where at >= 352) then n5.role == 'leader' then answered('x=1')"] fold=true targets=["n1"]
+# %% name="commit-own" tags=["play"] done=["did('crash', 'n1' where at >= 352) then n5.role == 'leader' then n5.commit_index >= 2 then wait 2"] fold=true targets=["n1"]
 Lab(raft.variants.committing(new_commit_index, 5, clients=2), schedule=own_raft.N5_RETURNS, start=352, until=1_000,
     tab="Log", title="Your commit rule")
 
