@@ -108,8 +108,8 @@ CLAIMS = {
         serves(t, a) and t.delivers(a, b) and t.get(b, "role") == "backup"
     ),
     rf"(\w+) is the primary while {FAULT}(?:, but lacks (\w+)'s order (.*))?\.": serves_alone,
-    r"n1 and n2 both act as the primary, which is called a split brain\."
-    r"( They have different orders\.)?": lambda t, differ: (
+    r"n1 and n2( have different orders and)? both act as the primary, "
+    r"which is called a split brain\.": lambda t, differ: (
         serves(t, "n1") and serves(t, "n2") and bool(differ) == (t.get("n1", "orders") != t.get("n2", "orders"))
     ),
     r"The storage (accepted|rejected) (\w+)'s token (\d+) after "

@@ -123,8 +123,8 @@ class Takeovers(SoleTeller):
         if why := self.scene.condition(other.id):
             lacks = next((f", but lacks {other.id}'s {_named(order)}" for order in others if order not in own), "")
             return f"{primary.id} is the primary while {why}{lacks}."
-        differ = " They have different orders." if own != others else ""
-        return f"{primary.id} and {other.id} both act as the primary, which is called a split brain.{differ}"
+        differ = " have different orders and" if own != others else ""
+        return f"{primary.id} and {other.id}{differ} both act as the primary, which is called a split brain."
 
     def _sent(self, event: Event, kind: str) -> list[MessageRecord]:
         sent = self.facts.sent_in.get(event.id) or self.facts.sent_once_saved(event)
