@@ -96,7 +96,7 @@ GLOSSARY = {
     "ephemeral": Entry("dashed node", "vanishes with its owner's session"),
     "watch": Entry("eye", "names the clients that watch a node"),
     "file-line": Entry("line of the file", "shows its writer and any token"),
-    "refused": Entry("struck-out line", "is a write that was rejected"),
+    "refused": Entry("red line", "is a write that was rejected"),
     "order": Entry("entry's colour", "stands for its key, or else its epoch"),
     "above": Entry("dashed entry", "is above the high-water mark"),
     "undecided": Entry("dashed entry", "is in an open transaction"),
