@@ -560,6 +560,6 @@ def test_undeclared_classes_are_shown_in_words():
 def test_results_and_the_states_that_a_lab_asks_about_stay_bold():
     store = quorum.with_plain_lanes(quorum.sessions.cluster(3, clients=2))
     trace = simulate(store, seed=1, schedule=quorum.cases.LAGGING_REPLICA, until=400)
-    states = [mark for mark in pack_lanes(trace, wording(trace))["marks"] if mark.get("style") == "state"]
+    states = [mark for mark in packed(trace)["marks"] if mark.get("style") == "state"]
     assert {mark["lines"][0].split()[0] for mark in states if mark.get("stays_bold")} == {"gets", "delays"}
     assert {mark["lines"][0].split()[0] for mark in states if not mark.get("stays_bold")} == {"holds"}
