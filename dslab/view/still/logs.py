@@ -61,7 +61,8 @@ def draw_key(canvas: Canvas, scene: Scene) -> None:
     is_judged = any("commit_index" in scene.nodes[server].fields for server in scene.servers)
     if is_judged and canvas.claim(Box(left, y - 4, left + 116, y + 4)):
         canvas.marks += [rect(left, y - 3.5, 7, 7, INK2, ""), centred(left + 32, y, "committed", size=8)]
-        canvas.marks += [rect(left + 61, y - 3.5, 7, 7, PAPER, INK2, "2 1.5"), centred(left + 92, y, "not known", size=8)]
+        canvas.marks += [rect(left + 61, y - 3.5, 7, 7, PAPER, INK2, "2 1.5")]
+        canvas.marks.append(centred(left + 92, y, "not known", size=8))
 
 
 def _term_width(entry: object) -> float:
@@ -107,7 +108,8 @@ def draw_logs(canvas: Canvas, scene: Scene, box: Box, islands: list[Island], ask
     if not asking and any("commit_index" in node.fields for node in nodes):
         y = top + pitch * len(nodes) + 9
         canvas.marks += [rect(left, y - 3.5, 7, 7, INK2, ""), centred(left + 34, y, "committed", size=8)]
-        canvas.marks += [rect(left, y + 7.5, 7, 7, PAPER, INK2, "2 1.5"), centred(left + 32, y + 11, "not known", size=8)]
+        canvas.marks += [rect(left, y + 7.5, 7, 7, PAPER, INK2, "2 1.5")]
+        canvas.marks.append(centred(left + 32, y + 11, "not known", size=8))
 
 
 def _describe_log(node: NodeScene, first: int, asking: bool) -> str:
