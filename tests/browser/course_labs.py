@@ -26,19 +26,25 @@ from tests.programs.cell_text import read_cell
 from tests.sections import shipped_sources
 
 MAKES_A_LAB = re.compile(r"\bLab\(")
+SHOWS_A_RUN = re.compile(r"\b(?:Lab|show_finding|show_counterexample)\(")
+SHOWN_ANSWER = re.compile(r'show_finding\(.*yours_or\("(\w+)"')  # without this answer, the cell shows no lab
 ASKS = re.compile(r"\bpredict\s*=")
 SHOWS = re.compile(r"^(?:\w+\.)?(show_\w+)\(", re.MULTILINE)
 NOT_SHOWN = {"check", "hidden", "mutant"}
 
 
 def course_labs(*only: str) -> Iterator[tuple[str, Lab]]:
-    """(name of the cell, its lab) for each cell that shows a `Lab(...)`, or only for the cells with these names."""
-    return ((name, shown) for name, shown in _shown_by(MAKES_A_LAB, only) if isinstance(shown, Lab))
+    """(name of the cell, its lab) for each cell that shows a `Lab(...)`, or only for the cells with these names.
+
+    A named cell may also show the run that a search or the model answer produces.
+    """
+    pattern = SHOWS_A_RUN if only else MAKES_A_LAB
+    return ((name, shown) for name, shown in _shown_by(pattern, only) if isinstance(shown, Lab))
 
 
 def edited_lab(name: str, old: str, new: str) -> Lab:
     """The lab of a cell in which the reader has replaced some code."""
-    return dict(_shown_by(MAKES_A_LAB, (name,), (old, new)))[name]
+    return dict(_shown_by(SHOWS_A_RUN, (name,), (old, new)))[name]
 
 
 def course_questions(*only: str) -> Iterator[tuple[str, Any]]:
@@ -79,6 +85,7 @@ def with_what_they_need(wanted: list[SourceCell], cells: list[SourceCell]) -> li
     missing: set[str] = set()
     for cell in reversed(cells if wanted else []):
         defined, needed = names_in(cell.text)
+        needed |= set(SHOWN_ANSWER.findall(cell.text))
         if cell in wanted or defined & missing:
             kept.insert(0, cell)
             missing = missing - defined | needed
