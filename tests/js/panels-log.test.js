@@ -97,6 +97,8 @@ test("moments of an entry are the events that appended, committed and truncated 
 test("commands are shown as a student writes them", () => {
   assert.equal(entryText(entry(1, "x=1")), "x=1");
   assert.equal(entryText(entry(1, null)), "no-op");
+  assert.equal(entryText(entry(1, { "@": "Configuration", voters: ["n1", "n2"], outgoing: ["n1"] })), "old + new");
+  assert.equal(entryText(entry(1, { "@": "Configuration", voters: ["n1", "n2"], outgoing: [] })), "new");
   assert.equal(entryText({ "@": "Op", term: 2, key: "x", value: 1 }), "{key=x, value=1}");
 });
 

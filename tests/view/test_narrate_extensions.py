@@ -44,6 +44,12 @@ def test_the_majority_is_that_of_the_configuration():
     assert "n2 learns that entry 1 is committed | n1 has sent its commit index. n2 now applies no-op." in lines
 
 
+def test_the_two_entries_of_a_membership_change_have_different_names():
+    lines = told(raft.membership, raft.membership_cases.GROWS)
+    assert any(line.startswith("n1 appends old + new at index 2") for line in lines)
+    assert any(line.endswith("n2 now applies new.") for line in lines)
+
+
 def test_a_pre_vote_is_told_before_the_election():
     lines = told(raft.prevote, raft.prevote_cases.RETURNS)
     asks = [i for i, line in enumerate(lines) if line.startswith("n1 asks who would vote for it in term 1")]

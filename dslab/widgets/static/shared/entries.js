@@ -12,10 +12,22 @@ export function logEntry(item) {
 /** What an entry's protocol calls a term. */
 export const entryEra = (entry) => (entry.epoch === undefined ? "term" : "epoch");
 
+/**
+ * A command in a few characters, as `payload` in view/words.py writes it.
+ * @param {any} command
+ * @returns {string}
+ */
+function commandText(command) {
+  if (command === null) return "no-op";
+  // A membership change in Raft has two entries, and only the first names the outgoing servers.
+  if (command["@"] === "Configuration" && command.outgoing) return command.outgoing.length ? "old + new" : "new";
+  return command["@"] ?? valueText(command);
+}
+
 /** What a cell says: the command, or the entry itself where it has none. */
 export function entryText(entry) {
   if (entry === null || typeof entry !== "object" || Array.isArray(entry)) return valueText(entry);
-  if ("command" in entry) return entry.command === null ? "no-op" : entry.command["@"] ?? valueText(entry.command);
+  if ("command" in entry) return commandText(entry.command);
   const { term, "@": type, ...rest } = entry;
   return valueText(rest);
 }
