@@ -3,6 +3,7 @@
     python -m tests.browser.perform_steps [--play-first] [--brisk] [CELL ...]
 
 A step must be open before its gestures, and ticked by the time that play stops. The gestures are in step_gestures.py.
+Each node and message that a gesture aims at must offer the pointer 24 pixels, and must take the keyboard's focus.
 With --brisk, no step waits for the one before. In the end, all must be ticked, or the lab must say what to do.
 """
 
@@ -17,7 +18,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from markdown_it import MarkdownIt
-from playwright.sync_api import Error, Page, expect, sync_playwright
+from playwright.sync_api import Error, Locator, Page, expect, sync_playwright
 
 from dslab import Lab
 from dslab.authoring.targets import read_targets
@@ -35,6 +36,8 @@ LAB_ON_A_LAPTOP = {"width": 935, "height": 535}
 FRAMES_PER_SECOND = 10  # of fast_clock.js
 PATIENCE_SECONDS = 180  # on that clock
 BRISK_PATIENCE_SECONDS = 60
+LEAST_TARGET_PX = 24
+TARGET_SIZE = Path(__file__).with_name("target_size.js").read_text("utf-8")
 MARKED = ".dslab-lab [data-target]"
 ADVICE = ".ds-task-advice:visible"
 
@@ -99,6 +102,8 @@ def judged_tasks() -> dict[str, Task]:
 
 class Student:
     """Opens the lab of a cell with its steps, and uses it with the mouse."""
+
+    _least_flight_ms = 0.0  # after a drag of the time line, the time that LEAST_TARGET_PX of it stand for
 
     def __init__(self, page: Page, name: str, plays_first: bool = False) -> None:
         self.page, self.name, self.task = page, name, judged_tasks()[name]
@@ -215,6 +220,7 @@ class Student:
 
     def _make(self, gesture: str, text: StepText) -> None:
         action, _, called = gesture.partition(" as ")
+        least_flight_ms, self._least_flight_ms = self._least_flight_ms, 0.0
         match action.split():
             case ["play"]:
                 text.require("play")
@@ -228,7 +234,7 @@ class Student:
                 click_lane(self.page, owner.removesuffix("'s"), _read_place(place))
             case ["click", target]:
                 text.require(called or target)
-                self._click(target)
+                self._click(target, least_flight_ms)
             case ["set", *label, "to", value]:
                 text.require(called or value)
                 self._fill(" ".join(label), value)
@@ -259,22 +265,43 @@ class Student:
         else:
             self.page.get_by_role("button", name=name, exact=True).click()
 
-    def _click(self, target: str) -> None:
+    def _click(self, target: str, least_flight_ms: float = 0.0) -> None:
         if ">" not in target:
-            self.page.locator(f".dslab-node[data-node='{target}']:visible").click()
+            node = self.page.locator(f".dslab-node[data-node='{target}']:visible")
+            self._require_easy_target(node)
+            node.click()
             return
         way = target.replace(">", " to ")
         message = self.page.locator(f".dslab-message:not(.is-past)[aria-label*=', {way},']:visible").first
         if not message.count():
-            click_arrow(self.page, message_on_lanes(self.page, *target.split(">")))
+            arrow = message_on_lanes(self.page, *target.split(">"))
+            self._require_easy_target(arrow)
+            click_arrow(self.page, arrow)
             return
+        self._require_easy_target(message)
+        if least_flight_ms and not message.evaluate("message => message.matches('.is-flying')"):  # lanes keep it
+            self._require_long_flight(int(message.get_attribute("data-message")), least_flight_ms)
         box = message.locator(".ds-hit").bounding_box()  # without its tail
         self.page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
 
     def _drag(self, message: str, place: Place) -> None:
         way, _, words = message.partition(":")
         arrow = message_on_lanes(self.page, *way.split(">"), words)
+        self._require_easy_target(arrow, is_dragged=True)
         drag_head(self.page, arrow, place, settle=lambda: answer(self.page, self.lab))
+
+    def _require_easy_target(self, target: Locator, is_dragged: bool = False) -> None:
+        name = target.get_attribute("aria-label")
+        assert target.get_attribute("tabindex") is not None, f"{name!r} cannot take the keyboard's focus"
+        expect(self.page.locator(".ds-stage.is-sliding")).to_have_count(0)
+        size = target.evaluate(TARGET_SIZE, {"wanted": LEAST_TARGET_PX, "isDragged": is_dragged})
+        assert size >= LEAST_TARGET_PX, f"the target of {name!r} is only {size} px wide"
+
+    def _require_long_flight(self, number: int, least_ms: float) -> None:
+        """To catch a message, the reader must first hit the stretch of the time line in which it is in flight."""
+        [message] = [message for message in self.lab.trace().messages if message.id == number]
+        size = LEAST_TARGET_PX * (message.due_us - message.sent_us) / 1000 / least_ms
+        assert size >= LEAST_TARGET_PX, f"the message is in flight for only {size:.0f} px of the time line"
 
     def _fill(self, label: str, value: str) -> None:
         field = self.page.get_by_label(label, exact=True).filter(visible=True)
@@ -294,6 +321,11 @@ class Student:
             self.page.mouse.move(middle, y)
             self._pass_second()
             left, right = (middle, right) if self.state().ms < ms else (left, middle)
+        self.page.mouse.move(middle + LEAST_TARGET_PX, y)
+        self._pass_second()
+        self._least_flight_ms = self.state().ms - ms
+        self.page.mouse.move(middle, y)
+        self._pass_second()
         self.page.mouse.up()
         assert abs(self.state().ms - ms) < 10, f"the time line leads to {self.state().ms:g} ms, and not to {ms}"
 

@@ -151,5 +151,13 @@ export function createLaneFlights({ doc, store, settings }) {
     return room.top + Math.max(0, ...places.map(({ row }) => row + 1)) * LANE_CHIP.row;
   }
 
-  return { trails, chips, draw, tick, tipOf: (k) => (drawn.get(k) ?? before.get(k))?.tip };
+  /** The middle line of each chip, at which the pointer aims. */
+  function lines() {
+    return [...drawn].map(([m, { tip, width }]) => {
+      const half = tip.isFolded ? 0 : Math.max(0, width - LANE_CHIP.height) / 2;
+      return { m, from: { x: tip.x - half, y: tip.y }, to: { x: tip.x + half, y: tip.y } };
+    });
+  }
+
+  return { trails, chips, draw, tick, lines, tipOf: (k) => (drawn.get(k) ?? before.get(k))?.tip };
 }

@@ -135,7 +135,7 @@ export function createRingMessages(ctx, handlers, focusNode, clientPlaces, obsta
     const { messages } = store.trace;
     const g = s(doc, "g", { class: `dslab-message ds-ring-message${upkeep ? " is-upkeep" : ""}`, role: "button", "aria-haspopup": "menu", tabindex: "-1", "data-message": k, "aria-label": words || messages.type(k), onclick: () => handlers.openMessage(k),
       onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), handlers.openMessage(k)) },
-    s(doc, "path", { class: "ds-ring-tail" }), s(doc, "g", {}, s(doc, "circle", { r: 11, class: "ds-hit" }),
+    s(doc, "path", { class: "ds-ring-tail" }), s(doc, "g", {}, s(doc, "circle", { r: 12.5, class: "ds-hit" }),
       s(doc, "g", { class: "ds-ring-glyph" }, s(doc, "circle", { r: 5.5 }), words && s(doc, "g", {}, cargoShapes(doc, words))), crossAt(doc, { x: 0, y: 0 }, 5)));
     el.append(g);
     return g;

@@ -63,7 +63,7 @@ export function createRingNodes(ctx, handlers, redraw) {
         drawn.g.replaceChildren(...[
           tint > 0 && s(doc, "circle", { r: fix(disc ? r + 6 : 2 * r + 1), class: `ds-ring-patch ds-tint-${tint}` }),
           blamed.includes(id) && s(doc, "circle", { r: fix(r + 5), class: "ds-blame", "data-mark": "blamed" }),
-          s(doc, "circle", { r: fix(Math.max(9, r + 2)), class: "ds-hit" }), s(doc, "circle", { r: fix(Math.max(12, r + 6)), class: `ds-ring-halo${chosen ? " is-chosen" : ""}` }),
+          s(doc, "circle", { r: fix(Math.max(12, r + 2)), class: "ds-hit" }), s(doc, "circle", { r: fix(Math.max(12, r + 6)), class: `ds-ring-halo${chosen ? " is-chosen" : ""}` }),
           ...(disc ? discShapes(doc, id, state, look, r) : nodeShapes(doc, state, look, r)), paused && pausedBadge(doc, r),
         ].filter(Boolean));
         if (first) setAttrs(drawn.g, { "aria-current": chosen });
