@@ -17,7 +17,7 @@ from dslab.authoring.folders import notebook_place
 from dslab.authoring.parts import parts_of, title_of
 from dslab.authoring.pictures import with_drawings
 from dslab.authoring.questions import keys_in
-from dslab.authoring.revision import summary_of, without_links
+from dslab.authoring.revision import summarised_lessons, summary_of, without_links
 from dslab.authoring.source import read_source
 from dslab.common.contents import REVIEW
 from dslab.common.review_notebook import review_notebook
@@ -34,7 +34,8 @@ _EXERCISE_TAGS = frozenset({"exercise", "check", "solution", "mutant", "hidden"}
 def review_data_of(folder: Path) -> str | None:
     """Return the text of data/review.json; None for a folder without a course.toml.
 
-    Lessons go by a part's number, or else by their notebook's name. Questions go by the names of their cells.
+    Lessons go by a part's number, by a workshop's name and their first cell, or else by their notebook's name.
+    Questions go by the names of their cells.
     """
     course = read_course(folder)
     if not course.settings.keys:
@@ -49,10 +50,16 @@ def review_data_of(folder: Path) -> str | None:
         lessons[source.name] = {"title": title or source.name, "place": place, "cell": "", "summary": ""}
         numbers: dict[str, str] = {}
         for part in parts_of(source) if course.has_parts(path) else ():
-            summary = _html(summary_of(part))
+            summary = _html(summary_of(part.cells))
             lesson = {"title": part.heading, "place": place, "cell": part.cells[0].name, "summary": summary}
             lessons[part.number] = lesson
             numbers |= {cell.name: part.number for cell in part.cells}
+        for cells in summarised_lessons(source):
+            key = f"{source.name}#{cells[0].name}"
+            heading = f"{title_of(cells[0])} (workshop)"
+            summary = _html(summary_of(cells))
+            lessons[key] = {"title": heading, "place": place, "cell": cells[0].name, "summary": summary}
+            numbers |= {cell.name: key for cell in cells}
         for name, question in _questions_in(source):
             if name not in left_out:
                 questions.setdefault(name, {"lesson": numbers.get(name, source.name), **question})

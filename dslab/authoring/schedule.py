@@ -15,6 +15,7 @@ from dslab.authoring.lint.omissions import needs_of
 from dslab.authoring.parts import Part, parts_of
 from dslab.authoring.quiz import quizzed_notebooks
 from dslab.authoring.settings import Settings, read_settings
+from dslab.authoring.signposts import has_only_signposts
 from dslab.authoring.source import read_source
 from dslab.authoring.weights import read_builds, read_hours, read_minimum, read_minutes, read_weights, rescale
 from dslab.authoring.workshop_groups import workshop_groups
@@ -62,6 +63,7 @@ class Schedule:
         minimum: the per cent that a student needs in a marked exam to pass the course.
         quizzed, quiz_when: the workshops that the quiz asks about, and the lecturer's words for its day and time.
         workshops: their names, under the headings by which students find them.
+        signposts: the workshops that no plan lists, because the course teaches all their lessons as parts.
     """
 
     def __init__(self, course: Course) -> None:
@@ -91,7 +93,9 @@ class Schedule:
         self.rescaled = self.weights != stated
         self.minimum = {exam: least for exam, least in read_minimum(course).items() if least and exam in stated}
         self.hours, self.minutes = read_hours(course), read_minutes(course)
-        self.workshops = workshop_groups(course, self.sections)
+        workshops = [read_source(path, course) for path in course.sources if is_workshop(path)]
+        self.signposts = [source.name for source in workshops if has_only_signposts(source)]
+        self.workshops = workshop_groups(course, self.sections, self.signposts)
 
     def covered_by(self, exam: str) -> list[Part]:
         """Return the required parts of the sections that an exam's notebook covers."""
@@ -220,11 +224,11 @@ def topics_of(settings: Settings) -> str:
 
 
 def schedule_of(course: Course) -> dict[str, Any]:
-    """Return what `Contents.schedule` holds: `weeks`, `work`, `weights`, `rescaled`, `minimum` and `workshops`."""
+    """Return what `Contents.schedule` holds, under the names of the attributes of `Schedule`."""
     schedule = Schedule(course)
     return {"weeks": [asdict(week) for week in schedule.weeks], "work": [asdict(work) for work in schedule.work],
             "weights": schedule.weights, "rescaled": schedule.rescaled, "minimum": schedule.minimum,
-            "workshops": schedule.workshops}
+            "workshops": schedule.workshops, "signposts": schedule.signposts}
 
 
 def schedule_warnings(course: Course) -> list[str]:

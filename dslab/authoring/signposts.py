@@ -42,6 +42,11 @@ def resolve_signposts(source: Source, course: Course, read_lesson: Callable[[Pat
             yield replace(cell, text=f"{cell.text} Go to [part {part.number}](../{part.section}.ipynb#{name}).")
 
 
+def has_only_signposts(source: Source) -> bool:
+    """Tell whether all lessons of a resolved workshop are taught as parts, so that it only serves old links."""
+    return not source.numbered and any("moved_to" in cell.keys for cell in source.cells)
+
+
 def _lesson_in_workshop(signpost: SourceCell, part: PartFolder, cells: tuple[SourceCell, ...]) -> Iterator[SourceCell]:
     """Yield a part without its notes and problems, with the signpost's anchors, and with links from the new folder."""
     present = {name for cell in cells for name in ANCHOR.findall(cell.text)}

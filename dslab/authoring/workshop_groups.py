@@ -10,7 +10,7 @@ from dslab.authoring.lint.omissions import needs_of
 from dslab.authoring.parts import parts_of
 
 
-def workshop_groups(course: Course, sections: list[Source]) -> dict[str, list[str]]:
+def workshop_groups(course: Course, sections: list[Source], unlisted: list[str]) -> dict[str, list[str]]:
     """Return the workshops by heading: builds, guides, and each of the others under the last part that it needs."""
     parts = [part for section in sections for part in parts_of(section)]
     needs = needs_of(course)
@@ -28,6 +28,7 @@ def workshop_groups(course: Course, sections: list[Source]) -> dict[str, list[st
 
     builds = list(build_labels(course))
     others = [notebook_name(path) for path in course.sources if is_workshop(path) and notebook_name(path) not in builds]
+    others = [name for name in others if name not in unlisted]
     groups = {"Builds": builds, "Guides": [name for name in course.catalogue.names("guides") if name in others]}
     headings = [*(f"Optional: {part.section}" for part in parts), "Optional: other workshops"]
     for name in sorted(others, key=lambda name: (last_part(name), len(prerequisites(name)))):

@@ -17,6 +17,11 @@ test("workshops have one order, in their week and under the headings", () => {
   assert.deepEqual(listed({ weeks, workshops }), expected);
 });
 
+test("a workshop whose lessons are all parts is not listed", () => {
+  const headings = { Builds: ["elm"], Guides: ["drill"] };
+  assert.deepEqual(listed({ workshops: headings, signposts: ["acorn"] }), ["Builds: elm due", "Guides: drill"]);
+});
+
 test("a course without headings lists its workshops together", () => {
   assert.deepEqual(listed({}), ["Workshops: acorn,drill,elm due"]);
 });

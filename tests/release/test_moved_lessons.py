@@ -13,7 +13,7 @@ from dslab.authoring.course import read_course
 from dslab.authoring.folders import NOTEBOOKS, notebook_place
 from dslab.authoring.lint.names import first_breach
 from dslab.authoring.notebooks import student_notebook
-from dslab.authoring.schedule import schedule_warnings
+from dslab.authoring.schedule import schedule_of, schedule_warnings
 from dslab.authoring.source import read_source
 from dslab.authoring.worked import explanations
 from dslab.commands.main import main
@@ -161,6 +161,17 @@ def test_the_workshop_keeps_its_anchors_and_has_what_the_sections_lack(choose, t
     for anchor in re.findall('<a id=".+?">', "".join(cell["source"] for cell in cells(INSTRUCTORS))):
         assert page.count(anchor) == 1
     assert all((NOTEBOOKS / "workshops" / file).exists() for file in re.findall(r"\]\(([\w./-]+\.ipynb)", page))
+
+
+@pytest.mark.parametrize(
+    ("file", "is_listed"), [("course.toml", False), ("courses/six-weeks.toml", True), ("courses/ten-weeks.toml", True)]
+)
+def test_the_plan_lists_the_workshop_only_while_it_has_a_lesson(file, is_listed):
+    course = read_course(NOTEBOOKS, NOTEBOOKS / "source" / file)
+    schedule = schedule_of(course)
+    assert "clocks" in [path.stem for path in course.sources]
+    assert any("clocks" in names for names in schedule["workshops"].values()) == is_listed
+    assert schedule["signposts"] == ([] if is_listed else ["clocks"])
 
 
 def test_a_marked_workshop_keeps_its_exercises(choose):

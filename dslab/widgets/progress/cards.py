@@ -150,7 +150,7 @@ class Cards:
         """Return the rows of the sections by week, and then those of the workshops under their headings."""
         by_week = sorted(_scheduled(self.course, schedule), key=lambda row: row[0])
         rows = {book.name: self._row(title, book, "", book.exercises, coming, note=note)
-                for _, title, note, book in by_week}
+                for _, title, note, book in by_week if book.name not in schedule.get("signposts", ())}
         workshops = []
         for heading, names in schedule.get("workshops", {}).items():
             workshops.append(f'<div class="dc-row"><b>{escape(heading)}</b></div>')

@@ -45,7 +45,8 @@ const small = (text) => element("small", {}, text);
 export function groupsOf({ notebooks, schedule }) {
   const marked = schedule.work.filter(({ kind }) => !["midterm", "final"].includes(kind));
   const workshops = schedule.workshops ?? {}; // an older course has no headings
-  const rows = notebooks.flatMap((notebook) => {
+  const planned = notebooks.filter(({ name }) => !schedule.signposts?.includes(name));
+  const rows = planned.flatMap((notebook) => {
     const parts = notebook.parts.filter(({ number }) => number), work = marked.find((work) => work.notebooks.includes(notebook.name));
     if (parts.length) return parts.map((part) => ({ ...part, notebook, part, key: part.number, note: part.elective ? "elective" : "" }));
     const kind = workshops.Guides?.includes(notebook.name) ? "optional guide" : "optional workshop";
