@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 import nbformat
-from playwright.sync_api import Page
+from playwright.sync_api import Locator, Page
 
 from tests.sections import section
 
@@ -25,6 +25,15 @@ def begun(name: str) -> str:
 
 def solved(name: str) -> str:
     return next(cell.text for cell in section("debugging").cells if cell.name == name)
+
+
+def debug(page: Page, cell: Locator, commands: dict[str, str]) -> None:
+    """Runs the chosen cell, and types each command into `pdb` once the cell shows the words before it."""
+    page.keyboard.press("Control+Enter")
+    for shown, command in commands.items():
+        expect(cell).to_contain_text(shown)
+        cell.locator(".jp-OutputArea-stdin-item:not(.jp-OutputArea-stdin-hiding) input").fill(command)
+        page.keyboard.press("Enter")
 
 
 def test_clicks_lead_from_the_second_ticket_to_the_late_answer(page: Page, lab_url: str, run_notebook):
@@ -87,11 +96,14 @@ def test_each_tool_shows_why_the_queue_is_stuck(page: Page, lab_url: str):
     expect(output.locator(".ds-dbg-source")).to_have_js_property("scrollTop", 0)
 
     debugging = student.cell("stuck-debug")
-    page.keyboard.press("Control+Enter")
-    for shown, command in ("worker_ready = True", "n"), ("self.hand_over()", "p self.worker_idle"), ("False", "c"):
-        expect(debugging).to_contain_text(shown)
-        debugging.locator(".jp-OutputArea-stdin-item:not(.jp-OutputArea-stdin-hiding) input").fill(command)
-        page.keyboard.press("Enter")
+    debug(page, debugging, {"worker_ready = True": "n", "self.hand_over()": "p self.worker_idle", "False": "c"})
+
+    stopping = f"{head}        if self.queue: breakpoint()\n"
+    student.run("stuck-queue-exercise", begun("stuck-queue-exercise").replace(head, stopping))
+    stopped = student.cell("stuck-breakpoint")
+    debug(page, stopped, {"hand_over": "c", "ipdb> c": "p self.queue, self.worker_idle", "'cat')], False)": "c"})
+    expect(stopped.locator(".jp-OutputArea")).to_contain_text("The run has ended.")
+    student.run("stuck-queue-exercise", begun("stuck-queue-exercise"))
     expect(student.run("stuck-test")).to_contain_text("it has sent []")
     student.run("stuck-queue-exercise", solved("stuck-queue-exercise"))
     expect(student.run("stuck-test")).not_to_contain_text("Error")

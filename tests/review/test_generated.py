@@ -34,13 +34,23 @@ def test_the_sheet_has_every_part_and_the_data_no_question_that_needs_a_lab():
 
 
 @pytest.mark.slow
+def test_a_workshops_lesson_has_its_own_summary_on_the_sheet_and_in_review():
+    heading = '### [The key that went missing](workshops/bug-hunts.ipynb "#cell-id=handover-why")'
+    assert f"{heading}\n\nMoving a key takes two steps" in revision_of(NOTEBOOKS)
+    data = json.loads(review_data_of(NOTEBOOKS))
+    lesson = data["lessons"][data["questions"]["video-predict"]["lesson"]]
+    assert (lesson["place"], lesson["cell"]) == ("workshops/balancing.ipynb", "video-why")
+    assert "bounded loads" in lesson["summary"] and "health" not in lesson["summary"]
+
+
+@pytest.mark.slow
 def test_a_shorter_course_has_only_its_own_parts(tmp_path):
     shutil.copytree(NOTEBOOKS / "source", tmp_path / "source")
     shortest = min((tmp_path / "source/courses").glob("*.toml"), key=lambda path: len(path.read_bytes()))
     shutil.copy(shortest, tmp_path / "source/course.toml")
     numbers = [part.number for part in parts_in(tmp_path)]
     assert 0 < len(numbers) < len(parts_in())
-    assert re.findall(r"(?m)^### \[(\S+)", revision_of(tmp_path)) == numbers
+    assert re.findall(r"(?m)^### \[(\d\.\d+) ", revision_of(tmp_path)) == numbers
     lessons = json.loads(review_data_of(tmp_path))["lessons"]
     assert [name for name in lessons if "." in name] == numbers
 

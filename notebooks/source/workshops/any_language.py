@@ -246,6 +246,13 @@ dslab_lesson.judge_program("unique-ids", ids, [dslab_lesson.trials.random_ids(71
 # %% name="programs-own" tags=["experiment", "skip-needs-answer"] fold=true
 Lab(cluster(ids, "unique-ids", rate=10, seconds=3), until=3_500, title="Your ids")
 
+# %% [markdown] name="programs-summary" tags=["reflect"]
+# ### In short
+#
+# A server can be any program that reads and writes one JSON message per line. Servers can generate unique ids without
+# consulting each other, but a counter in memory starts again after a crash. An id must therefore distinguish not only
+# the servers, but also the successive processes of one server.
+
 # %% [markdown] name="programs-reading" tags=["reading"]
 # ### Reading
 #
@@ -703,6 +710,13 @@ dslab_lesson.judge_program("broadcast-anyway", gossip, [
 
 # %% name="gossip-own" tags=["experiment", "skip-needs-answer"] fold=true
 Lab(cluster(gossip, "broadcast", rate=5, seconds=3), until=13_200, title="Your broadcast")
+
+# %% [markdown] name="gossip-summary" tags=["reflect"]
+# ### In short
+#
+# A value that is sent only once never reaches a server that misses the message, and its sender does not notice. To get
+# through a partition of unknown length, a server must keep trying until it knows that the value has arrived. If servers
+# can also crash, they must save each value before they confirm it.
 
 # %% [markdown] name="gossip-reading" tags=["reading"]
 # ### Reading

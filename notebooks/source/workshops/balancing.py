@@ -154,7 +154,7 @@ show_policies(scenes.OLD_REPORTS, least_loaded, pick)
 # %% name="news-formula" tags=["experiment"]
 print(theory.beside_the_formula(pick))
 
-# %% [markdown] name="news-reading" tags=["reading"]
+# %% [markdown] name="news-formula-answer" tags=["experiment"]
 # <details><summary>Answer</summary>
 #
 # At 90%, a second choice cuts the time from 1,000 ms to 261 ms, whereas a third only brings it down to 203 ms. The
@@ -166,7 +166,15 @@ print(theory.beside_the_formula(pick))
 # `python -m dslab experiment two-choices --load 0.9 --choices 1 2 3 --servers 100`
 #
 # </details>
+
+# %% [markdown] name="news-summary" tags=["reflect"]
+# ### In short
 #
+# When load reports are old, balancers that all pick the least loaded server send their requests to the same one, which
+# is called *herding*. A random choice avoids herding but ignores the loads. Comparing a small random sample keeps most
+# of both advantages, and the second choice gains far more than any further one.
+
+# %% [markdown] name="news-reading" tags=["reading"]
 # ### Reading
 #
 # - Mitzenmacher, "The Power of Two Choices in Randomized Load Balancing" (2001).
@@ -317,11 +325,19 @@ dslab.judge_calls("bound-the-load", bounded, dslab.balancing.steps.full_servers(
 # %% name="video-own" tags=["play"] fold="Chart: Your balancer"
 show_policies(scenes.BOUNDED_LOADS, least_loaded, bounded)
 
-# %% [markdown] name="video-reading" tags=["reading"]
+# %% [markdown] name="video-stored-data" tags=["explain"]
 # Bounded loads also work for stored data. Suppose that you put 100,000 keys on 1,000 servers, each with one point on
 # the ring. With a factor of 1.25, no server gets more than 125 keys, and on average a key passes only about 1.6 full
 # servers before it finds room. To measure this, run `python -m dslab experiment bounded-loads` in a terminal.
+
+# %% [markdown] name="video-summary" tags=["reflect"]
+# ### In short
 #
+# Sending each request to its video's owner makes good use of the caches, but one popular video can overload that owner.
+# With bounded loads, a request moves along the ring only when its owner has reached a limit. A high limit lets the
+# loads become uneven, whereas a low one causes more cache misses.
+
+# %% [markdown] name="video-reading" tags=["reading"]
 # ### Reading
 #
 # - Mirrokni, Thorup and Zadimoghaddam, "Consistent Hashing with Bounded Loads" (2016).
@@ -489,7 +505,7 @@ rules = ["roundrobin", "random(1)", "random(2)", "leastconn", "roundrobin, maxco
 dslab.compare_rules(rules, rate=90, slow_ms=50, seconds=15)
 dslab.compare_rules(rules, rate=60, slow_ms=40, seconds=15)
 
-# %% [markdown] name="health-reading" tags=["reading"]
+# %% [markdown] name="health-real-answer" tags=["experiment"]
 # <details><summary>Answer</summary>
 #
 # These two policies ignore how busy a server is. They send s3 about 30 requests a second, but it can handle only 20, so
@@ -497,7 +513,16 @@ dslab.compare_rules(rules, rate=60, slow_ms=40, seconds=15)
 # badly: it sends s3 more than a third of the requests.
 #
 # </details>
+
+# %% [markdown] name="health-summary" tags=["reflect"]
+# ### In short
 #
+# A deep health check finds a server that has lost its database, but if the database itself fails, the check removes
+# every server at once. A balancer should therefore *fail open*: when too few servers pass, it also uses those that
+# answer but fail the check. A slow server can pass both kinds of check, so the policy should also take into account how
+# busy each server is.
+
+# %% [markdown] name="health-reading" tags=["reading"]
 # ### Reading
 #
 # - [Buildkite's report on its failure](https://buildkite.com/blog/outage-post-mortem-for-august-22nd) (2016).

@@ -157,7 +157,7 @@ dslab.lessons.debugging.judge.judge_repair("sold-twice", Office)
 # 3. Run the check again. It includes another run, which your repair must also pass.
 
 # %% [markdown] name="seats-summary" tags=["explain"]
-# ### Summary
+# ### In short
 #
 # Moving backwards through a recorded run is called *time-travel debugging*. Start at the event that violates the safety
 # property. Trace each wrong message to its sender and each wrong value to its last write. Stop where the code takes
@@ -177,7 +177,7 @@ dslab.lessons.debugging.judge.judge_repair("sold-twice", Office)
 # trace back. In this part you will find the first missing step and ask what kept it from happening.
 
 # %% name="stuck-setup"
-from dslab import ClientReply, Harness, Lab, Node, Prediction, failed_lab
+from dslab import ClientReply, Harness, Lab, Node, Prediction, failed_lab, simulate
 from dslab.lessons.debugging import photos, questions
 from dslab.lessons.debugging.photos import Ready, Resize
 
@@ -317,6 +317,22 @@ dslab.lessons.debugging.judge.judge_repair("stuck-queue", Dispatcher)
 lab = failed_lab()  # the lab of the check that failed last
 lab.debug(9)
 
+# %% [markdown] name="stuck-breakpoint-task" tags=["experiment"]
+# ### Stop at a breakpoint
+#
+# If you know the line but not the event, set a *breakpoint*, a place at which `pdb` stops your code. Put it inside an
+# `if`, so that it stops only in the situation that interests you.
+#
+# 1. Add `if self.queue: breakpoint()` as the first line of `hand_over`, and run the dispatcher's cell.
+# 2. Run the next cell, in which c1 uploads one photo. It stops in your code when the request arrives. Type `c` to
+#    continue to the second stop, which comes when `Ready` arrives.
+# 3. Type `p self.queue, self.worker_idle`. Which half of the condition in `hand_over` is false?
+# 4. Type `c` to finish. Then remove the breakpoint and run the dispatcher's cell again, or the check will stop too.
+
+# %% name="stuck-breakpoint" tags=["experiment", "skip-needs-answer"]
+simulate(photos.cluster(Dispatcher, clients=1), schedule=[photos.upload(0, "c1", "cat")], until=100)
+print("The run has ended.")
+
 # %% [markdown] name="stuck-test-task" tags=["experiment"]
 # ### Test a handler in isolation
 #
@@ -336,7 +352,7 @@ test_a_waiting_photo_is_handed_over()
 print("The test passes.")
 
 # %% [markdown] name="stuck-summary" tags=["explain"]
-# ### Summary
+# ### In short
 #
 # "Every request is eventually answered" is a *liveness* property. No finite run violates it, because the answer could
 # still come later, so our check gives up after a while. Work forwards through the stages until you reach the first
@@ -346,6 +362,6 @@ print("The test passes.")
 # %% [markdown] name="stuck-reading" tags=["reading"]
 # ### Reading
 #
-# - The [manual page on debugging](../../dslab/docs/debugging.md) also covers exceptions, breakpoints and the
+# - The [manual page on debugging](../../dslab/docs/debugging.md) also covers exceptions, JupyterLab's debugger and the
 #   limitations of the tools.
 # - Ko and Myers, "Designing the Whyline" (2004). Their debugger explains why something did not happen.

@@ -254,6 +254,13 @@ show_attack(Repaired, callers=["Alice"], answerers=["Alice", "Bob"])
 #
 # </details>
 
+# %% [markdown] name="handshake-summary" tags=["reflect"]
+# ### In short
+#
+# Encryption determines who can read a message, but not who created it or which handshake it belongs to. In Lowe's
+# attack, Mallory breaks no encryption: she passes Bob's challenge on to Alice, who answers it for her. A search can
+# find such attacks, but one that finds none speaks only for its bounds and for the attacker that it models.
+
 # %% [markdown] name="handshake-reading" tags=["reading"]
 # ### Reading
 #

@@ -190,6 +190,13 @@ forgery.show_forged(forge)
 #
 # </details>
 
+# %% [markdown] name="forge-summary" tags=["reflect"]
+# ### In short
+#
+# A signature protects a token only if the receiver checks it and acts on the result. The forger writes the header, so
+# the receiver must never let the header supply the key or choose the algorithm. It uses a key that it already trusts,
+# and only the algorithm that goes with that key.
+
 # %% [markdown] name="forge-reading" tags=["reading"]
 # ### Reading
 #
@@ -334,13 +341,21 @@ print(rotation.table(plan, cache=5, lifetime=10))
 # %% [markdown] name="rotate-own-answer" tags=["play"]
 # <details><summary>What if the key has been stolen?</summary>
 #
-# With your plan, the thief can get in for at least another 14 minutes. The bank can't tell forged tokens from genuine
-# ones, because both are signed with the same key.
+# With your plan, the thief can get in until the bank's copy loses the old key. Depending on the plan, the table shows
+# this in minute 14 or 19. The bank can't tell forged tokens from genuine ones, because both are signed with the same
+# key.
 #
 # After a theft, it is better to withdraw the old key immediately, although users then have to log in again. Even so,
 # the stolen key keeps working until the bank fetches its next copy.
 #
 # </details>
+
+# %% [markdown] name="rotate-summary" tags=["reflect"]
+# ### In short
+#
+# Receivers keep copies of the list of keys, and tokens stay valid after their key has stopped signing. A rotation that
+# nobody notices therefore needs a period in which both keys are published. A stolen key should be withdrawn at once
+# instead, even though users then have to log in again.
 
 # %% [markdown] name="rotate-reading" tags=["reading"]
 # ### Reading
@@ -503,6 +518,13 @@ logout.show_list(deny_list)
 # An opaque token needs no deny list, because the bank looks it up at the login server, which knows about the logout.
 #
 # </details>
+
+# %% [markdown] name="logout-summary" tags=["reflect"]
+# ### In short
+#
+# A receiver that checks a token by itself does not learn of a logout, so it needs a deny list. A revoked token must
+# stay on that list until it has expired by the receiver's clock too. Tokens should still be short-lived, which keeps
+# the list short and limits the damage if it arrives late.
 
 # %% [markdown] name="logout-reading" tags=["reading"]
 # ### Reading

@@ -413,6 +413,13 @@ print(len(recorded.history), "operations. Linearizable:", check_history(recorded
 # %% name="cache-history" tags=["play", "skip-every-run-differs"]
 HistoryChart(recorded, initial="0", title="What the clients saw")
 
+# %% [markdown] name="cache-summary" tags=["reflect"]
+# ### In short
+#
+# A late message can undo the effect of a newer one, unless its receiver can tell which is older. To find such a bug,
+# write down what must hold, and then search every order of events within small bounds and try longer runs at random. A
+# test that passes speaks only for the runs that it tried and the properties that you wrote down.
+
 # %% [markdown] name="cache-reading" tags=["reading"]
 # ### Continue with your own protocol
 #
