@@ -23,9 +23,9 @@ from dslab.common.joiner import join
 from dslab.widgets.bundle import STATIC
 from tests.sections import shipped_sources
 
-from .course_labs import ASKS, MAKES_A_LAB, NOT_SHOWN
+from .course_labs import ASKS, NOT_SHOWN, SHOWS_A_RUN
 
-OPENS_A_FOUND_RUN = re.compile(r"^show_(?:counterexample|search)\(", re.MULTILINE)
+SHOWS_A_SEARCH = re.compile(r"^show_search\(", re.MULTILINE)  # a bug hunt, whose lab opens only after an edit
 CLOSING_COLON = re.compile(r":(?=</p>)")
 READ_STEPS = """
   const read = ([html, predicts, conditions]) =>
@@ -58,7 +58,7 @@ def tasks_in(source: Source) -> Iterator[Task]:
             text = cell.text
         elif NOT_SHOWN & set(cell.tags) or "exercise" in cell.tags:
             text = ""  # a notebook does not look past an answer or a check
-        elif MAKES_A_LAB.search(cell.text) or OPENS_A_FOUND_RUN.search(cell.text):
+        elif SHOWS_A_RUN.search(cell.text) or SHOWS_A_SEARCH.search(cell.text):
             yield Task(source, cell, markdown.render(text))
 
 
