@@ -38,9 +38,9 @@ def test_a_workshops_lesson_has_its_own_summary_on_the_sheet_and_in_review():
     heading = '### [The key that went missing](workshops/bug-hunts.ipynb "#cell-id=handover-why")'
     assert f"{heading}\n\nMoving a key takes two steps" in revision_of(NOTEBOOKS)
     data = json.loads(review_data_of(NOTEBOOKS))
-    lesson = data["lessons"][data["questions"]["video-predict"]["lesson"]]
-    assert (lesson["place"], lesson["cell"]) == ("workshops/balancing.ipynb", "video-why")
-    assert "bounded loads" in lesson["summary"] and "health" not in lesson["summary"]
+    lesson = data["lessons"][data["questions"]["handover-predict"]["lesson"]]
+    assert (lesson["place"], lesson["cell"]) == ("workshops/bug-hunts.ipynb", "handover-why")
+    assert "Moving a key" in lesson["summary"] and "check-then-act" not in lesson["summary"]
 
 
 @pytest.mark.slow
