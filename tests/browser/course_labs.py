@@ -10,12 +10,13 @@ import re
 import sys
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import cache
 from typing import Any
 from unittest import mock
 
 import dslab
 from dslab import Lab
-from dslab.authoring.cells import SourceCell
+from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.program_cells import program_cell
@@ -31,6 +32,24 @@ SHOWN_ANSWER = re.compile(r'show_finding\(.*yours_or\("(\w+)"')  # without this 
 ASKS = re.compile(r"\bpredict\s*=")
 SHOWS = re.compile(r"^(?:\w+\.)?(show_\w+)\(", re.MULTILINE)
 NOT_SHOWN = {"check", "hidden", "mutant"}
+
+
+@cache
+def uniquely_named_sources() -> tuple[Source, ...]:
+    """The shipped sources, in which a lab whose name an earlier notebook has taken is called "NOTEBOOK.CELL".
+
+    The tests' tables know a lab by its cell's name, but that name need only be unique within one notebook.
+    """
+    sources = []
+    taken: set[str] = set()
+    for source in shipped_sources():
+        labs = {cell.name for cell in source.cells if cell.kind == "code" and SHOWS_A_RUN.search(cell.text)}
+        repeated = labs & taken
+        cells = [replace(cell, name=f"{source.name}.{cell.name}") if cell.name in repeated else cell
+                 for cell in source.cells]
+        sources.append(replace(source, cells=tuple(cells)))
+        taken |= labs
+    return tuple(sources)
 
 
 def course_labs(*only: str) -> Iterator[tuple[str, Lab]]:
@@ -55,7 +74,7 @@ def course_questions(*only: str) -> Iterator[tuple[str, Any]]:
 def course_charts() -> Iterator[tuple[str, Chart]]:
     """(name of the cell, its chart) for the first cell that calls each function of lessons/."""
     first: dict[str, str] = {}
-    for cell in (cell for source in shipped_sources() for part in source.parts for cell in part):
+    for cell in (cell for source in uniquely_named_sources() for part in source.parts for cell in part):
         if cell.kind == "code" and (call := SHOWS.search(cell.text)):
             first.setdefault(call[1], cell.name)
     only = tuple(cell for name, cell in first.items()
@@ -65,7 +84,7 @@ def course_charts() -> Iterator[tuple[str, Chart]]:
 
 def _shown_by(pattern: re.Pattern[str], only: tuple[str, ...],
               edit: tuple[str, str] | None = None) -> Iterator[tuple[str, Any]]:
-    for part in (part for source in shipped_sources() for part in source.parts):
+    for part in (part for source in uniquely_named_sources() for part in source.parts):
         cells = [cell for cell in part if cell.kind == "code" and not NOT_SHOWN & set(cell.tags)]
         wanted = [cell for cell in cells if pattern.search(cell.text) and (not only or cell.name in only)]
         names: dict[str, Any] = {"__name__": "__main__"}

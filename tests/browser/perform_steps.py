@@ -24,11 +24,10 @@ from dslab import Lab
 from dslab.authoring.targets import read_targets
 from dslab.common.joiner import join
 from dslab.widgets.bundle import STATIC
-from tests.sections import shipped_sources
 
 from .beside_python import answer, show
 from .conftest import CHROMIUM, FLAGS
-from .course_labs import course_labs, edited_lab
+from .course_labs import course_labs, edited_lab, uniquely_named_sources
 from .edits import Place, click_arrow, click_lane, drag_head, message_on_lanes
 from .step_gestures import GESTURES, fill_in_targets, require_gestures
 
@@ -90,7 +89,7 @@ class State(NamedTuple):
 def judged_tasks() -> dict[str, Task]:
     """Returns the task of each cell that has the key `done`."""
     tasks = {}
-    for source in shipped_sources():
+    for source in uniquely_named_sources():
         markdown = ""
         for cell in source.cells:
             if cell.kind == "markdown":

@@ -15,8 +15,7 @@ import dslab
 from dslab import Lab, show_without
 from dslab.sim.proof import Without
 from dslab.widgets.live import LiveLab
-from tests.browser.course_labs import course_labs
-from tests.sections import shipped_sources
+from tests.browser.course_labs import course_labs, uniquely_named_sources
 from tests.widgets.step_cases import CASES
 from tests.widgets.test_lesson_steps import PLAYED_US, command, is_ticked
 
@@ -57,7 +56,8 @@ def census() -> Iterator[Census]:
 
 
 def test_every_lab_prediction_and_step_tells_one_thing_at_a_time(census: Census) -> None:
-    conditions = {cell.name: cell.keys.get("done") for source in shipped_sources() for cell in source.cells}
+    cells = (cell for source in uniquely_named_sources() for cell in source.cells)
+    conditions = {cell.name: cell.keys.get("done") for cell in cells}
     for name, lab in course_labs():
         if isinstance(lab, LiveLab):
             continue

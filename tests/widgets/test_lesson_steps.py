@@ -13,9 +13,8 @@ import pytest
 
 from dslab import Lab, raft
 from dslab.authoring.lint.conditions import slips_in
-from tests.browser.course_labs import course_labs, edited_lab
+from tests.browser.course_labs import course_labs, edited_lab, uniquely_named_sources
 from tests.browser.step_gestures import GESTURES, require_gestures
-from tests.sections import shipped_sources
 from tests.widgets.attempts import LEAVES_EARLY, PLAY
 from tests.widgets.step_cases import CASES
 
@@ -53,7 +52,7 @@ def click(lab: Lab, gesture: str, **named_us: int) -> None:
 
 @pytest.fixture(scope="module")
 def conditions() -> dict[str, list[str]]:
-    cells = (cell for source in shipped_sources() for cell in source.cells)
+    cells = (cell for source in uniquely_named_sources() for cell in source.cells)
     return {cell.name: cell.keys["done"] for cell in cells if "done" in cell.keys}
 
 
