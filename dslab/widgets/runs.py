@@ -188,7 +188,8 @@ class Run:
     def quorums(self) -> dict[str, int]:
         return quorums_of(self._properties.system, self.trace.seed)
 
-    def _wording(self) -> Wording:
+    @cached_property
+    def declared(self) -> Wording:
         declared = wording(self.trace, self._properties.system)
         declared.quorums = self.quorums
         return declared
@@ -196,7 +197,7 @@ class Run:
     def lanes(self, beside: str | None) -> dict[str, Any]:
         """Lays the run out as lanes, once. They hold no verdict."""
         if beside not in self._lanes:
-            self._lanes[beside] = _as_text(pack_lanes(self.reading, self._wording(), beside=beside))
+            self._lanes[beside] = _as_text(pack_lanes(self.reading, self.declared, beside=beside))
         return self._lanes[beside]
 
     @cached_property
@@ -205,7 +206,7 @@ class Run:
         latest = {(violation.index, frozenset(violation.nodes)): (event, violation)
                   for event, violation in self.violations if isinstance(violation.index, (int, str))}
         for event, violation in latest.values():
-            if lanes := pack_disagreement(self.trace, self._wording(), event, violation):
+            if lanes := pack_disagreement(self.trace, self.declared, event, violation):
                 return {"event": event, "lanes": _as_text(lanes)}
         return None
 

@@ -7,7 +7,7 @@ from importlib import import_module
 import pytest
 
 from dslab import Lab, Network, System, at, show_detector
-from dslab.protocols import chandy_lamport, chord, failover, leases, raft, shop, transfer, two_phase_commit
+from dslab.protocols import chandy_lamport, chat, chord, failover, leases, raft, shop, transfer, two_phase_commit
 from dslab.protocols.failover import synchronous
 from dslab.protocols.mapreduce import theory as mapreduce
 from dslab.protocols.mapreduce.protocol import Scheduler
@@ -190,6 +190,14 @@ def test_a_moved_decision_is_called_as_its_arrow_is_labelled() -> None:
     crash = at(decision.sent_us / 1000 + 1, "crash", node=decision.target)
     crashed = Lab(transfer.bank(), schedule=[crash], until=300)._run(None)
     assert explain_move(calm, crashed, decision.id) == [f"That Commit is lost: {decision.target} is not running."]
+
+
+def test_a_moved_message_is_not_called_by_a_class_that_its_arrow_does_not_show() -> None:
+    calm = Lab(chat.cluster(), until=300)._run(None)
+    line = next(m for m in calm.trace.messages if m.type == "Line")
+    crash = at(line.sent_us / 1000 + 1, "crash", node=line.target)
+    crashed = Lab(chat.cluster(), schedule=[crash], until=300)._run(None)
+    assert explain_move(calm, crashed, line.id) == [f"That message is lost: {line.target} is not running."]
 
 
 def test_a_chart_that_has_not_ended_promises_nothing_of_the_rest() -> None:

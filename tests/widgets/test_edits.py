@@ -74,7 +74,7 @@ def test_a_dragged_message_arrives_where_it_is_put_down(ms):
     ],
 )
 def test_a_move_without_the_intended_effect_says_why(schedule, ms, notice):
-    assert edit(lab_of(*schedule), arrive=0, us=ms * 1000)["text"].removeprefix("That message ") == notice
+    assert edit(lab_of(*schedule), arrive=0, us=ms * 1000)["text"].removeprefix("That Note ") == notice
 
 
 def test_edits_share_one_branch_and_the_last_one_taken_back_deletes_it():
@@ -166,7 +166,7 @@ def test_a_planned_delay_stays_on_its_message_and_can_be_taken_back():
 
 def test_a_message_that_is_dragged_into_a_partition_says_so():
     lab = lab_of(at(150, "partition", groups=[["n1"], ["n2"]]))
-    assert edit(lab, arrive=0, us=140_000)["text"].startswith("That message now arrives at 140 ms")
+    assert edit(lab, arrive=0, us=140_000)["text"].startswith("That Note now arrives at 140 ms")
     assert "n1 is cut off from n2" in edit(lab, arrive=0, us=160_000)["text"]
     assert "lost or delivered as soon as it is sent" in send(lab, "lift", message=1)["error"]
 
