@@ -224,6 +224,13 @@ SHOPPING = [
     _at(100, "request", client="c1", command="cart+milk", to="n1"),
     _at(300, "request", client="c2", command="cart+bread", to="n3"),
     _at(500, "heal"),
+    _at(600, "request", client="c3", command="cart", to="n2"),
+    _at(700, "request", client="c3", command="cart", to="n3"),
+    _at(800, "request", client="c3", command="cart", to="n2"),
+]
+
+SHOPPING_WITH_LATE_READ = [  # released notebooks still use SHOPPING
+    *(action for action in SHOPPING if action.get("client") != "c3"),
     _at(520, "request", client="c3", command="cart", to="n2"),
     _at(600, "request", client="c3", command="cart", to="n3"),
     _at(870, "request", client="c3", command="cart", to="n2"),  # so late that the final carts have room for a label

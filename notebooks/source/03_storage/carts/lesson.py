@@ -44,7 +44,7 @@ Lab(quorum.with_plain_lanes(store), schedule=quorum.cases.SIMULTANEOUS_SHOPPING,
 cut_at = 400  # ms; the partition ends at 500
 
 Lab(dynamo.cluster(3, clients=3, R=1, W=1, server=dynamo.variants.LastWriterWins),
-    schedule=[*quorum.cases.SHOPPING, at(cut_at, "partition", groups=[["n1", "n2"], ["n3"]])],
+    schedule=[*quorum.cases.SHOPPING_WITH_LATE_READ, at(cut_at, "partition", groups=[["n1", "n2"], ["n3"]])],
     start=105, until=900, hide_properties=True, picture="Cluster", tab="Values", title="Writes on both sides")
 
 # %% [markdown] name="siblings-explain" tags=["explain"]
@@ -221,7 +221,7 @@ dslab.verify("siblings", keep, dslab.dynamo.variants.merging, like=dslab.dynamo.
 
 # %% name="siblings-own" tags=["play"] done=["c3.number == 3 and c3.command == none"] fold=true targets=["*Play*"]
 Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),
-    schedule=[*quorum.cases.SHOPPING, at(50, "partition", groups=[["n1", "n2"], ["n3"]])],
+    schedule=[*quorum.cases.SHOPPING_WITH_LATE_READ, at(50, "partition", groups=[["n1", "n2"], ["n3"]])],
     start=105, until=900, hide_properties=True, picture="Cluster", tab="Values", title="Your store")
 
 # %% [markdown] name="siblings-causal" tags=["explain"]
