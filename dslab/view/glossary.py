@@ -47,7 +47,7 @@ GLOSSARY = {
     "absent": Entry("absent", "offline: has left, or has not joined yet"),
     "faulty": Entry("faulty", "may lie, delay messages or omit them"),
     "timer": Entry("grey arc", "counts down while a server {timers}"),
-    "vote": Entry("tally", "names those who agree; an empty seat is still needed"),
+    "vote": Entry("tally", "fills a seat for each server that agrees"),
     "quorum": Entry("quorum", "is reached when most dots are filled",
                     "More than half of the servers. Any two quorums share a server.", "log",
                     "More than half: here {k} of {n}. Any two quorums share a server."),

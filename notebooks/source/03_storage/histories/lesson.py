@@ -38,8 +38,8 @@ Lab(local_reads.cluster(3, latency=10, poll_every=500), schedule=local_reads.cas
 # ### Can the clients tell?
 #
 # Clients can't look inside the servers. They know only what they asked, when they asked it, and what replies they
-# received. This record is called a *history*. The *Operations* tab draws it, and calls it linearizable if a single
-# server could have produced it. Make your prediction, then press play.
+# received. This record is called a *history*. The *Operations* tab draws it and judges whether it is
+# *linearizable*, which is explained below the lab. Make your prediction, then press play.
 
 # %% name="histories-predict-other-client" tags=["predict"] fold=true
 case = local_reads.cases.OTHER_CLIENT

@@ -254,7 +254,8 @@ Lab(consistent_hashing.variants.placing(owner), seed=case.seed, schedule=case.sc
 # these too. If a server is silent, the lookup goes back one hop and asks for the next best choice.
 #
 # Below, n2 looks up key 54. At each hop, you see the table of the server that is choosing, with the key as a line
-# through it. The server takes the last row above that line (✓), because the rows below it overshoot the key (×).
+# through it. The server takes the last row above that line (✓), because the rows below it overshoot the key. On the
+# ring, those fingers are marked ×.
 #
 # Press play and watch each server choose. Once the lookup has ended, click a hop's number to see that choice again.
 

@@ -21,7 +21,7 @@ from dslab.protocols import spanner
 #
 # Ada's client c1 writes both keys in a single transaction, using strict two-phase locking and two-phase commit. In our
 # model, every lock, vote and decision is first recorded in a log. The coordinator also gives the transaction a
-# timestamp, and replies only once that time has passed. You will see below why it needs this commit wait.
+# timestamp, and replies only once that time has passed. The lab calls this delay *commit wait*.
 #
 # 1. When the lab opens, or after *Start over*, group us has voted yes, but the coordinator eu has not yet decided.
 #    Click its leader eu1 and choose *Crash*. Does the transaction end?

@@ -30,7 +30,7 @@ except ImportError as missing:
 # ![](system.svg)
 #
 # Kafka's controllers choose each new leader by consensus. Here each broker is also a controller. This model uses short
-# timeouts and no batching. In the leader's log, a black bar called the high-water mark shows how far its in-sync
+# timeouts and no batching. In the leader's log, a bar called the *high-water mark* shows how far its in-sync
 # followers have copied.
 #
 # 1. Press *Heal*. How does b1's log change?
