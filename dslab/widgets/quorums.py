@@ -16,13 +16,7 @@ def quorums_of(system: System, seed: int) -> dict[str, int]:
     It may be a student's code, so it runs under the simulator's guards and in a run of its own. If it fails, the lab
     shows no quorum, and the real run reports the error.
     """
-    asked = [
-        n
-        for n in system.servers
-        if drawing_words(system.classes[n].shown_as)
-        and hasattr(system.classes[n], "quorum")
-        and "broker" not in system.classes[n].shown_as
-    ]  # only its controller needs a majority
+    asked = [server for server in system.servers if _declares_quorum(system.classes[server])]
     found: dict[str, int] = {}
 
     def ask(simulation: Simulation) -> bool:
@@ -40,6 +34,12 @@ def quorums_of(system: System, seed: int) -> dict[str, int]:
         ):
             simulation.run(0, ask)
     return {node: size for node, size in found.items() if type(size) is int and size > 0}
+
+
+def _declares_quorum(cls: type[Node]) -> bool:
+    if "broker" in cls.shown_as:  # only its controller needs a majority
+        return False
+    return bool(drawing_words(cls.shown_as)) and hasattr(cls, "quorum")
 
 
 def _fixed_quorum(node: Node) -> int:

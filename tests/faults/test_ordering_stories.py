@@ -368,6 +368,19 @@ def test_a_broadcast_ends_by_naming_the_servers_that_needed_a_relay():
     assert "got it from" not in told_in(direct)
 
 
+def test_a_server_that_has_the_senders_copy_is_not_said_to_lack_it():
+    class WaitsForRelay(broadcast.Server):
+        def on_news(self, sender, m):
+            if sender == self.announcer:
+                self.broadcast(m)
+            elif self.news is None:
+                self.news = m.text
+
+    story = told_in(Lab(broadcast.cluster(server=WaitsForRelay), until=100))
+    assert "n5 delivers" in story
+    assert "not from the sender" not in story
+
+
 @pytest.mark.parametrize(("crash_ms", "outcome"), [(80, "nothing printed"), (140, "page printed")])
 def test_an_unknown_outcome_is_told_with_what_the_printer_did(crash_ms, outcome):
     schedule = [*rpc.cases.PRINT, *rpc.cases.restart(crash_ms, "n1")]

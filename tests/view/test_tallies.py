@@ -9,7 +9,7 @@ from dslab.protocols import paxos, pbft, quorum, raft
 from dslab.protocols.paxos.flexible import FlexibleProposer
 from dslab.view import read
 from dslab.view.captions import wording
-from dslab.view.lanes import pack_lanes
+from dslab.view.lanes import pack_lanes, still
 from dslab.view.scene import changed_state, scenes
 from dslab.view.tallies import tallies_of
 from dslab.widgets.quorums import quorums_of
@@ -223,3 +223,4 @@ def test_the_lanes_tell_a_split_vote():
     marks = pack_lanes(trace, declared)["marks"]
     notes = [" ".join(mark["lines"]) for mark in marks if mark["kind"] == "note" and mark["node"] == "n1"]
     assert notes[-3:] == ["1 vote (n1), needs 2", "no: n2 voted for itself", "no: n3 voted for itself"]
+    assert "n1's tally shows “no: n2 voted for itself”" in still(trace, declared).text

@@ -141,8 +141,10 @@ def epochs_grow(world):
     world.memory["written"] = len(store.written)
     for epoch, command, leader in store.written[already:]:
         if epoch != store.epoch:
-            return violation(f"the old leader {leader} wrote {command} after epoch {store.epoch} had begun",
-                             nodes=[store.id, leader], expected=f"writes from epoch {store.epoch}",
+            text = f"the old leader {leader} wrote {command} after epoch {store.epoch} had begun"
+            if epoch > store.epoch:                      # the store has lost its disk
+                text = f"{leader}, leader of epoch {epoch}, wrote {command} in epoch {store.epoch}"
+            return violation(text, nodes=[store.id, leader], expected=f"writes from epoch {store.epoch}",
                              found=f"epoch {epoch}")
     return None
 

@@ -215,6 +215,5 @@ def _sentence(step: Step) -> str:
         result = news.removeprefix("gets ")
         told = f"now shows {_quote(news)}" if result == news else f"receives {_quote(result)}"
         clauses.append(f"{step.node} {told}")
-    clauses += [f"{step.node} has {tally}" for tally in step.tallies]
-    clauses += [f"{step.node} is told {_quote(refusal)}" for refusal in step.refusals]
+    clauses += [f"{step.node}'s tally shows {_quote(note)}" for note in (*step.tallies, *step.refusals)]
     return f"At {step.time_us // 1000} ms, {'; '.join(clauses)}" if clauses else ""

@@ -20,6 +20,7 @@ class Broadcasts(SoleTeller):
         self._addressed: set[str] = set()
         self._lost_to: set[str] = set()
         self._source_of: dict[str, str | None] = {}  # of the copy that each server delivered; None for the sender
+        self._received: set[tuple[str, str]] = set()  # the source and target of each message that has arrived
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if {"news", "deliveries"}.isdisjoint(changed_state(event)):
@@ -36,6 +37,8 @@ class Broadcasts(SoleTeller):
             self._lost_to.add(self.reading.messages[event.message].target)
         if event.kind not in ("deliver", "timer") or me not in self.nodes:
             return None
+        if source := self.facts.sender(event):
+            self._received.add((source, me))
         if "sure" in changed and self.scene.nodes[me].state["sure"]:
             cause = "a timeout" if event.kind == "timer" else f"{self.facts.sender(event)}'s ack"
             reason = "It assumes that no message is lost or takes longer than that." if event.kind == "timer" else ""
@@ -67,8 +70,10 @@ class Broadcasts(SoleTeller):
         if any(quoted(self.scene.nodes[me].state.get("news")) != news for me in running):
             return None
         senders = [me for me, source in self._source_of.items() if source is None]
-        relayed = [me for me in running if self._source_of.get(me) not in (None, *senders)]
-        if len(senders) != 1 or not relayed:
+        if len(senders) != 1:
+            return None
+        relayed = [me for me in running if self._source_of.get(me) and (senders[0], me) not in self._received]
+        if not relayed:
             return None
         relays = list(dict.fromkeys(str(self._source_of[me]) for me in relayed))
         headline = (f"All running servers deliver {news}", "All running servers deliver the message")

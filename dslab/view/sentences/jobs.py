@@ -37,7 +37,7 @@ class Jobs(Teller):
                 return say("The coordinator restarts", "The job is lost, unless the coordinator has saved it on disk.")
         if event.kind == "drop" and event.message is not None:
             lost = self.reading.messages[event.message]
-            if lost.type == "Put" and not self.scene.obstacle(lost.source, lost.target):
+            if "chunks" in words and lost.type == "Put" and not self.scene.obstacle(lost.source, lost.target):
                 return say(f"The message with {_code(lost.fields['record'])} to {lost.target} is lost",
                            "An append succeeds only if every replica replies in time.")
         if event.kind not in ("deliver", "timer"):

@@ -49,8 +49,9 @@ class Walkthrough(Teller):
         """Names the voters of the first leader. After a failed election, `Elections` tells why there was another."""
         votes = self.facts.before[node.id]["votes"]
         voters = [name for name in votes if votes[name] and name != node.id]
-        others = listed([f"{name}'s" for name in (*voters, last_voter)])
-        reason = f"Its own vote and {others} make a majority, so it needs no more."
+        others = [f"{name}'s" for name in (*voters, last_voter)]
+        majority = listed(["Its own vote", *others])
+        reason = f"{majority} make a majority, so it needs no more."
         return turning(say(headline, reason), "wins", node.id, node.era, major=True, why=True)
 
     def _replicates(self, node: NodeScene) -> Said:
