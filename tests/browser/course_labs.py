@@ -27,7 +27,8 @@ from tests.programs.cell_text import read_cell
 from tests.sections import shipped_sources
 
 MAKES_A_LAB = re.compile(r"\bLab\(")
-SHOWS_A_RUN = re.compile(r"\b(?:Lab|show_finding|show_counterexample)\(")
+# The workshop `networks` makes two labs with its own function `crash`.
+SHOWS_A_RUN = re.compile(r"\b(?:Lab|show_finding|show_counterexample)\(|^crash\(", re.MULTILINE)
 SHOWN_ANSWER = re.compile(r'show_finding\(.*yours_or\("(\w+)"')  # without this answer, the cell shows no lab
 ASKS = re.compile(r"\bpredict\s*=")
 SHOWS = re.compile(r"^(?:\w+\.)?(show_\w+)\(", re.MULTILINE)
