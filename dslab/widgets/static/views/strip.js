@@ -5,6 +5,7 @@ import { keepHeadFitted } from "../lab/fitting.js";
 import { createMenu } from "../lab/menu.js";
 import { createNarration } from "../lab/narration.js";
 import { lockReason } from "../lab/playback.js";
+import { createProgress } from "../lab/progress.js";
 import { createSaver } from "../lab/saving.js";
 import { createKeyList } from "../panels/keylist.js";
 import { createPredict } from "../panels/predict.js";
@@ -73,13 +74,14 @@ function createThreadLab(model, root, uid, presenting) {
     seek, start: () => seek(0), end: () => session.forwards(() => seek(Infinity)),
     step: () => session.forwards(() => seek(shown().step + 1)), stepback: () => seek(shown().step - 1),
     play: () => (store.playing ? pause() : session.forwards(play)), earlier: () => move(-1), later: () => move(1),
-    ...help.actions, over: () => startOver().then(refresh),
+    ...help.actions, over: () => startOver().then(reopenTask),
     table() {
       tableWanted = !tableWanted;
       refresh();
     },
   };
   const only = onePlays(root, pause);
+  const progress = createProgress(root, session);
   const predict = createPredict({ doc, store, spec, uid, say, noKernel: noKernel(), command: answer }, { focusPlay: () => foot.focus() });
   const code = createThreadCode(doc, threads, choose);
   const steps = createThreadSteps(doc, { seek, move, pause });
@@ -123,6 +125,7 @@ function createThreadLab(model, root, uid, presenting) {
     chips.replaceChildren(...verdicts.chips);
     violations.replaceChildren(...verdicts.sentences);
     predict.update();
+    progress.update();
     results.update(now, !fixed());
     code.update(now, store.locked);
     steps.update(now, asTable);
@@ -130,6 +133,11 @@ function createThreadLab(model, root, uid, presenting) {
     fit(room, now.strip.rows.length);
     code.scroll();
     if (focused && (!root.contains(doc.activeElement) || doc.activeElement.closest("[hidden]"))) foot.focus();
+  }
+
+  function reopenTask() {
+    root.dispatchEvent(new win.CustomEvent("dslab-started-over"));
+    refresh();
   }
 
   function reload() {
