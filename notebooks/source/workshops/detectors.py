@@ -194,6 +194,13 @@ show_detector(phi_accrual.cases.busy_spell(), phi_accrual.detector(phi_timeout))
 #
 # </details>
 
+# %% [markdown] name="phi-summary" tags=["reflect"]
+# ### In short
+#
+# The phi accrual detector calculates its timeout from the recent gaps between heartbeats and from how rare you want
+# false alarms to be. It therefore detects a crash quickly on a calm network and waits longer on a busy one. Its
+# probabilities hold only if the gaps follow a normal distribution, which they don't when heartbeats are lost.
+
 # %% [markdown] name="phi-reading" tags=["reading"]
 # ### Reading
 #
@@ -262,10 +269,12 @@ Lab(three, schedule=one_way, until=430, predict=Prediction(**swim.questions.ONE_
 #
 # This is called an *indirect probe*. n1 suspects n2 only if no ack has arrived along any path by the end of the period.
 #
-# Below, n1 pings n2, and the same link is cut. Press play and follow the acks. Then make n1 suspect n2: add as few
-# links as you can to `cut_links`, and run the cell again.
+# Below, n1 pings n2, and the same link is cut.
+#
+# 1. Press play and follow the acks until one of them reaches n1.
+# 2. Add as few links as you can to `cut_links` so that n1 suspects n2. Run the cell again and press play.
 
-# %% name="swim-break" tags=["play"]
+# %% name="swim-break" tags=["play"] done=["delivered('Ack', none, 'n1')", "'n2' in n1.suspects"]
 cut_links = [("n2", "n1")]
 
 four = swim.cluster(4, watches={"n1": "n2"})
@@ -450,22 +459,32 @@ dslab.judge_runs("ask-helpers", HelpingServer, dslab.swim.steps, seeds=builtins.
 # %% [markdown] name="swim-own-task" tags=["play"]
 # ### Your servers on a lossy network
 #
-# Six of your servers ping each other at random. None of them crashes, but about 1 in 20 messages is lost. Press play
-# and watch for suspected servers. Then set `helpers` to 0, run the cell, and play again. What changes?
+# Six of your servers ping each other at random. None of them crashes, but about 1 in 20 messages is lost.
+#
+# 1. Press play and watch the first period, in which n1's ack to n2 is lost. Does n2 suspect n1?
+# 2. Set `helpers` to 0, run the cell again and press play. What changes in that period?
 
-# %% name="swim-own" tags=["play"]
+# %% name="swim-own" tags=["play"] done=["dropped('Ack', 'n1', 'n2') then wait 350", "'n1' in n2.suspects and time < 800"]
 Lab(swim.cluster(6, server=HelpingServer, helpers=2, loss=0.05), until=3_000, title="Your servers")
 
 # %% [markdown] name="swim-own-answer" tags=["play"]
 # <details><summary>Answer</summary>
 #
-# With two helpers, no server is suspected in this run. Without helpers, a single lost ping or ack is enough to cause a
-# false alarm. Helpers make false alarms rarer, but all three paths can still fail in the same period.
+# With two helpers, n2 receives n1's ack along another path and does not suspect n1. Without helpers, a single lost ping
+# or ack is enough to cause a false alarm. Helpers make false alarms rarer, but all three paths can still fail in the
+# same period.
 #
 # </details>
 #
 # Your servers keep their suspicions to themselves. The full SWIM protocol attaches each suspicion to its pings and acks
 # so that it spreads through the group. A suspected server can then respond that it is still running.
+
+# %% [markdown] name="swim-summary" tags=["reflect"]
+# ### In short
+#
+# In SWIM, each server pings one random server per period, so its average load does not grow with the size of the group.
+# If no ack arrives, it asks helpers to try other paths before it suspects a crash. This makes false alarms rarer, but a
+# server that receives no messages still suspects servers that are running.
 
 # %% [markdown] name="swim-reading" tags=["reading"]
 # ### Reading

@@ -37,7 +37,7 @@ from dslab.protocols import quorum
 # In the next lab, a network partition separates n1 and n2 from n3 and n4. Then c1 asks n3 to write `b=1`. Press play.
 # Does c1's write succeed?
 
-# %% name="stand-in-strict" tags=["play"] fold=true
+# %% name="stand-in-strict" tags=["play"] done=["'b=1' in c1.unknown"] fold=true
 case = quorum.cases.HOMES_CUT_OFF
 Lab(quorum.handoff.cluster(4, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=190,
     picture="Cluster", title="Only replicas count")
@@ -45,8 +45,8 @@ Lab(quorum.handoff.cluster(4, clients=3), seed=case.seed, schedule=case.schedule
 # %% [markdown] name="stand-in-predict-task" tags=["predict"]
 # <details><summary>Answer</summary>
 #
-# No. n3 is the only replica of `b` on its side of the partition. After sending its request to n1 and n2 three times, it
-# tells c1 that the write has failed.
+# No. n3 is the only replica of `b` on its side of the partition. It sends its request to n1 and n2 three times, but the
+# network heals only after the last attempt, so n3 tells c1 that the write has failed.
 #
 # </details>
 #
@@ -186,13 +186,12 @@ dslab.judge_schedule("sloppy-break-it", my_partition and [*dslab.quorum.cases.B_
 # %% [markdown] name="stand-in-own-task" tags=["play"]
 # ### Your attack
 #
-# Run this cell after each change to your list, and press play. When your attack works, a red banner reports the stale
-# read.
-#
-# Then replace `Sloppy` with `Handing`, which does not count hints towards the W replicas. What does your attack do to
-# that store?
+# 1. Run this cell after each change to your list, and press play. When your attack works, a red banner reports the
+#    stale read.
+# 2. Replace `Sloppy` with `Handing`, which does not count hints towards the W replicas. Run the cell again and press
+#    play. What does your attack do to that store?
 
-# %% name="sloppy-break-it-lab" tags=["play"]
+# %% name="sloppy-break-it-lab" tags=["play"] done=["violated('reads_are_fresh')", ""]
 Lab(quorum.handoff.stage(quorum.handoff.Sloppy), seed=1, schedule=[*quorum.cases.B_IS_ZERO, *my_partition],
     until=1_200, start=150, picture="Cluster", title="Your attack")
 
@@ -204,6 +203,13 @@ Lab(quorum.handoff.stage(quorum.handoff.Sloppy), seed=1, schedule=[*quorum.cases
 # read.
 #
 # </details>
+
+# %% [markdown] name="stand-in-summary" tags=["reflect"]
+# ### In short
+#
+# R + W > N guarantees an overlap only if both quorums are drawn from the same N replicas. A sloppy quorum also counts
+# stand-ins, so a write can finish during a network partition, but a read may miss it until the hint has been delivered.
+# Without stand-ins, no read is stale, but an operation fails if it can't reach enough replicas.
 
 # %% [markdown] name="stand-in-reading" tags=["reading"]
 # ### Reading
@@ -411,6 +417,13 @@ else:
 # Your function ignores one risk: with W=1, a single disk failure can lose a finished write.
 #
 # </details>
+
+# %% [markdown] name="staleness-summary" tags=["reflect"]
+# ### In short
+#
+# With R=W=1, nothing limits how old an answer can be, although with realistic delays most reads see a write soon after
+# it has finished. How soon depends on the machines, so you have to measure your own. Measurements can show that stale
+# reads are rare, but only overlapping quorums rule them out, at the cost of waiting for more replicas.
 
 # %% [markdown] name="staleness-reading" tags=["reading"]
 # ### Reading

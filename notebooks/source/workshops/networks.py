@@ -57,10 +57,12 @@ Lab(flooding.cluster(campus), until=100, predict=Prediction(**flooding.questions
 #
 # ### Break it
 #
-# The servers in the next lab relay every wave, not just the first. Press play, and you will see that in this network
-# the waves stop anyway. Now change `new_link` so that the waves never stop, and run the cell again.
+# The servers in the next lab relay every wave, not just the first.
+#
+# 1. Press play, and you will see that in this network the waves stop anyway.
+# 2. Change `new_link` so that the waves never stop. Run the cell again and press play.
 
-# %% name="tree-break" tags=["play"]
+# %% name="tree-break" tags=["play"] done=["end", "delivered('Wave') and time >= 80"]
 new_link = (2, 6)
 
 office = nx.Graph([(0, 1), (0, 2), (1, 3), (1, 4), (2, 5), new_link])
@@ -235,12 +237,13 @@ dslab.judge_tree("build-a-tree", EchoServer, dslab.flooding.cluster, dslab.flood
 # ### Your own tree
 #
 # Flooding combined with these reports is called the *echo algorithm*. Here your code runs on twelve servers, and each
-# message takes between 5 and 30 ms. Press play. Then change `seed`, which determines the message delays, and see
-# whether you get the same tree.
+# message takes between 5 and 30 ms. `seed` determines these delays.
 #
-# Finally, go back in the run, click a message, and choose *Drop*. Does the root still finish?
+# 1. Press play and watch the echoes travel back until the root is done.
+# 2. Change `seed`, run the cell again and press play. Can you find a seed with which n4's parent is n3?
+# 3. Go back in the run, click a message, and choose *Drop*. Does the root still finish?
 
-# %% name="tree-own" tags=["play"] done=["", "did('drop') then end"]
+# %% name="tree-own" tags=["play"] done=["n0.done", "n4.parent == 'n3'", "did('drop') then end"]
 grid = nx.convert_node_labels_to_integers(nx.grid_2d_graph(4, 3))
 Lab(flooding.cluster(grid, server=EchoServer, latency=(5, 30)), seed=1, until=400, title="Your servers")
 
@@ -253,6 +256,13 @@ Lab(flooding.cluster(grid, server=EchoServer, latency=(5, 30)), seed=1, until=40
 # echo, which leaves its parent waiting too, and so on up to the root.
 #
 # </details>
+
+# %% [markdown] name="tree-summary" tags=["reflect"]
+# ### In short
+#
+# In flooding, each server relays only its first wave, because otherwise waves would travel round a cycle forever. The
+# links to the parents form a spanning tree, which depends on the message delays. The echo algorithm tells the root when
+# this tree is complete, provided that no message is lost and no server crashes.
 
 # %% [markdown] name="tree-reading" tags=["reading"]
 # ### Reading
@@ -310,9 +320,9 @@ nx.node_connectivity(network)
 # is called a *failure domain*.
 #
 # Below, machines A and B crash, but the wave still reaches every running server. Find two machines whose crash splits
-# the network. Put their names in the last line and run the cell again.
+# the network. Put their names in the last line, run the cell again and press play.
 
-# %% name="split-break" tags=["play"]
+# %% name="split-break" tags=["play"] done=["end then count(status == 'up') == 8 and any(parent == none)"]
 machines = {"A": ["n0", "n6"], "B": ["n1", "n5"], "C": ["n2", "n7"],
             "D": ["n3", "n10"], "E": ["n4", "n9"], "F": ["n8", "n11"]}
 
@@ -426,10 +436,12 @@ dslab.judge_split("split-the-network", fewest_crashes, dslab.flooding.cluster,
 # %% [markdown] name="split-own-task" tags=["play"]
 # ### Make the network stronger
 #
-# The next lab crashes the machines that your function chooses. Edit `machines` to move servers between machines until
-# no crash of two machines can split the network. Keep two servers on each machine, and don't add any links.
+# The next lab crashes the machines that your function chooses. You may move servers between machines, as long as each
+# machine keeps two servers, but you may not add any links.
+#
+# Edit `machines` so that no crash of two machines can split the network. Run the cell again and press play.
 
-# %% name="split-own" tags=["play"]
+# %% name="split-own" tags=["play"] done=["end then count(status == 'up') <= 6"]
 machines = {"A": ["n0", "n6"], "B": ["n1", "n5"], "C": ["n2", "n7"],
             "D": ["n3", "n10"], "E": ["n4", "n9"], "F": ["n8", "n11"]}
 try:
@@ -445,6 +457,13 @@ crash(chosen or [])
 # the three links between the halves depends on a different machine.
 #
 # </details>
+
+# %% [markdown] name="split-summary" tags=["reflect"]
+# ### In short
+#
+# A network's connectivity is the smallest number of servers that must crash to split it, which can be lower than any
+# server's number of neighbours. Servers in one failure domain crash together, so even fewer failures may be enough. To
+# make a split harder, put the paths that back each other up into different failure domains.
 
 # %% [markdown] name="split-reading" tags=["reading"]
 # ### Reading

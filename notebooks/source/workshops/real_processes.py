@@ -53,10 +53,12 @@ Lab(raft.cluster(5, clients=0, election_timeout=(10, 20), heartbeat=5), until=30
 # %% [markdown] name="real-break-task" tags=["play"]
 # ### Break it
 #
-# These servers have the usual timeouts again. Increase `latency`, the time each message takes, and run the cell again.
-# At roughly what value do the servers start failing to keep a leader?
+# These servers have the usual timeouts again, and `latency` is the time that each message takes.
+#
+# Increase `latency`, run the cell again and press play. At roughly what value do the servers fail to keep a leader, so
+# that their elections reach term 5?
 
-# %% name="real-break" tags=["play"]
+# %% name="real-break" tags=["play"] done=["any(term >= 5)"]
 latency = 20  # ms
 
 Lab(raft.cluster(5, clients=0, latency=latency), until=3_000, beside="term", title="A slower network")
@@ -226,6 +228,13 @@ figure_downtimes({"etcd": downtimes, "simulator": simulated, "your timeouts": yo
 # the cell containing `kills=5` to the end of that workshop, then replace `raft.cluster(5)` with
 # `raft.steps.restarting(Restarting, 5)`.
 
+# %% [markdown] name="real-summary" tags=["reflect"]
+# ### In short
+#
+# After a leader crashes, most of the time without a leader is spent waiting for an election timeout to expire. The
+# timeout must nevertheless be much longer than the message delay, or the servers keep starting needless elections. It
+# is chosen at random from a wide range, because servers with almost equal timeouts often split the vote.
+
 # %% [markdown] name="real-reading" tags=["reading"]
 # ### Reading
 #
@@ -351,9 +360,9 @@ print(values)
 # %% [markdown] name="killed-tear-answer" tags=["play"]
 # <details><summary>Answer</summary>
 #
-# With 3 bytes lost, x is 15. The checksum doesn't match this torn line, so a server that verifies it ignores the line,
-# and x is 1. No confirmed write is lost, because the server had not yet replied to x=1500. The real processes above
-# also save their changes with checksums.
+# The first byte to be lost is only the line break. With 2 bytes lost, x is 150, and with 3 it is 15. The checksum
+# doesn't match such a torn line, so a server that verifies it ignores the line, and x is 1. No confirmed write is lost,
+# because the server had not yet replied to x=1500. The real processes above also save their changes with checksums.
 #
 # </details>
 #
@@ -479,6 +488,14 @@ else:
     for client, before, value in unanswered.reads(unanswered.hasty_run()):
         allowed = may_read(before)
         print(f"  {client} read {value}, and your function allows {allowed}.", "" if value in allowed else "Wrong!")
+
+# %% [markdown] name="killed-summary" tags=["reflect"]
+# ### In short
+#
+# A write without a reply may still take effect later, but once a read has returned its value, no later read may return
+# an older one. A server appends each change to its write-ahead log and calls `fsync` before it replies, and checksums
+# let it ignore a torn write after a restart. Killing a process does not test the `fsync`, because the operating system
+# still writes out the bytes that it has received.
 
 # %% [markdown] name="killed-reading" tags=["reading"]
 # ### Reading

@@ -185,14 +185,20 @@ dslab.verify("merkle-diff", descend, dslab.anti_entropy.merkle_steps.differing,
 # ### Your function repairs a replica
 #
 # These two replicas use your function. During a network partition, clients change five keys. Press play and watch the
-# replicas compare their trees after the network has healed. Under *Properties* in the *Menu*, "All have all" is reached
-# once their stores match again.
+# replicas compare their trees after the network has healed, until their stores match again.
 #
 # Amazon's Dynamo store repaired its replicas with such trees, and the Cassandra database still does.
 
-# %% name="repair-own" tags=["play"] fold=true
+# %% name="repair-own" tags=["play"] done=["did('heal') then n1.store == n2.store"] fold=true
 Lab(merkle_steps.differing(descend, 2, clients=2), schedule=merkle_steps.SEVERAL.schedule, until=1_000,
     title="Your comparison")
+
+# %% [markdown] name="repair-summary" tags=["reflect"]
+# ### In short
+#
+# A Merkle tree summarises a store in hashes, and two replicas can skip every branch whose hashes are equal. They
+# therefore find a few differences among a million keys with about a hundred hashes. The tree helps only while the
+# replicas are almost identical, because many scattered differences leave few branches to skip.
 
 # %% [markdown] name="repair-reading" tags=["reading"]
 # ### Reading
@@ -248,7 +254,7 @@ Lab(cases.groceries(cases.Erasing), schedule=cases.DELETED.schedule, until=900, 
 # 1. Press play. When the network heals, n3's tea meets the tombstone. Which one wins?
 # 2. Then press *Request*, and *Send* `tea=3`. Can a deleted key be used again?
 
-# %% name="repair-play" tags=["play"] done=["answered('delete tea') and side('n3') == ['n3'] then did('heal') then wait 400", "answered('delete tea') then answered('tea=3') then wait 300"] fold=true targets=["*Play*", "*Request*"]
+# %% name="repair-play" tags=["play"] done=["answered('delete tea') and side('n3') == ['n3'] then did('heal') then all(has == 'milk (tea)')", "answered('delete tea') then answered('tea=3') then all(has == 'milk tea')"] fold=true targets=["*Play*", "*Request*"]
 Lab(cases.groceries(), schedule=cases.away(500), until=1_200, beside="has", request="tea=3",
     title="A tombstone for tea")
 
@@ -266,10 +272,10 @@ Lab(cases.groceries(), schedule=cases.away(500), until=1_200, beside="has", requ
 # Tombstones take up space: a store that keeps them forever also keeps every key that anybody has ever deleted. The
 # replicas in the next lab therefore discard a tombstone 1,000 ms after the delete.
 #
-# Press play and watch the tombstones appear and disappear. Then change `away` and run the cell again until tea comes
-# back at all three replicas.
+# 1. Press play and watch the tombstones appear and disappear.
+# 2. Change `away` so that tea comes back at all three replicas. Run the cell again and press play.
 
-# %% name="deleted-break" tags=["play"]
+# %% name="deleted-break" tags=["play"] done=["any(has == 'milk (tea)') then all(has == 'milk')", "answered('delete tea') then all(has == 'milk tea')"]
 away = 500  # n3 is cut off for this many ms
 
 Lab(cases.groceries(cases.Forgetful, keep=1_000), schedule=cases.away(away), until=away + 1_500, beside="has",
@@ -435,8 +441,15 @@ dslab.verify("remember-deletes", MyStore, dslab.anti_entropy.delete_steps.replic
 # These replicas use your class. Once again, n3 is away for 1,500 ms while a client deletes tea. Press play. After the
 # network has healed, all three should have only milk.
 
-# %% name="deleted-own" tags=["play"] fold=true
+# %% name="deleted-own" tags=["play"] done=["did('heal') then all(has == 'milk')"] fold=true
 Lab(delete_steps.replicas(MyStore), schedule=cases.away(1_500), until=2_000, beside="has", title="Your tombstones")
+
+# %% [markdown] name="deleted-summary" tags=["reflect"]
+# ### In short
+#
+# A replica that simply erases a key looks like one that has missed the write, so anti-entropy brings the key back. A
+# delete must therefore leave a tombstone, which spreads like a write. If tombstones expire, a replica that has been
+# away for longer than they last must be wiped and refilled, or it may revive deleted data.
 
 # %% [markdown] name="deleted-reading" tags=["reading"]
 # ### Reading
@@ -505,12 +518,12 @@ Lab(cases.peers(k=1), schedule=cases.NEWS, until=1_000, start=50, beside="news",
 # %% [markdown] name="rumour-break-task" tags=["play"]
 # ### Break it
 #
-# Now `k` is 3, so the peers try harder. However, n1, which had the update first, crashes after 250 ms. Press play. Does
-# the update still reach the other nine?
+# Now `k` is 3, so the peers try harder. However, n1, which had the update first, crashes after 250 ms.
 #
-# Then change `crash_at` so that no other peer hears the update.
+# 1. Press play. Does the update still reach the other nine?
+# 2. Change `crash_at` so that no other peer hears the update. Run the cell again and press play.
 
-# %% name="rumour-break" tags=["play"]
+# %% name="rumour-break" tags=["play"] done=["had('crash', 'n1') and all(news != '-')", "had('crash', 'n1') and time >= 200 and all(news == '-')"]
 crash_at = 250  # ms
 
 lab = Lab(cases.peers(k=3), schedule=cases.NEWS, until=1_500, beside="news", title="The first peer crashes")
@@ -520,9 +533,9 @@ lab
 # %% [markdown] name="rumour-break-answer" tags=["play"]
 # <details><summary>When does the crash stop the update?</summary>
 #
-# n1 has to crash before its first call, which it makes at 100 ms. After that call, another peer can carry on without
-# it. If n1 instead had to call all the others itself, a crash halfway through would leave half of them without the
-# update.
+# A crash at 250 ms does not stop it. n1 has to crash before its first call, which it makes at 100 ms. After that call,
+# another peer can carry on without it. If n1 instead had to call all the others itself, a crash halfway through would
+# leave half of them without the update.
 #
 # </details>
 
@@ -678,13 +691,22 @@ dslab.judge_runs("tell-others", MyPeer, dslab.anti_entropy.rumour_steps, seeds=(
 # %% [markdown] name="rumour-own-task" tags=["play"]
 # ### Your rumour spreads
 #
-# These twelve peers use your class. Press play and count the peers that never hear the update. Then increase `k` until
-# all of them know it.
+# These twelve peers use your class.
+#
+# 1. Press play and wait until the calls stop. How many peers never hear the update?
+# 2. Increase `k` so that all twelve hear it. Run the cell again and press play.
 
-# %% name="rumour-own" tags=["play"]
+# %% name="rumour-own" tags=["play"] done=["count(knows) > 1 then all(not knows or useless > 0) or time >= 1500", "count(knows) == 12"]
 k = 1
 
 Lab(rumour_steps.peers(MyPeer, 12, k=k), until=2_000, title="Your rumour")
+
+# %% [markdown] name="rumour-summary" tags=["reflect"]
+# ### In short
+#
+# Gossip spreads an update in a number of rounds that grows only logarithmically with the number of peers, and it does
+# not depend on the first peer once others have heard it. Because no peer can tell when everybody knows, a rumour may
+# die out before it reaches the last few. Anti-entropy repairs the replicas that it misses.
 
 # %% [markdown] name="rumour-reading" tags=["reading"]
 # ### Reading

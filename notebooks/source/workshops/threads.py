@@ -60,11 +60,13 @@ Lab(first, seed=2, predict=Prediction(**shared_memory.questions.LOOK_THEN_TAKE),
 # `me` is the thread's own number, 0 or 1, so `1 - me` is the other thread's. The lab displays the variable
 # `memory["wants", 0]` as `wants 0`. You can ignore `turn` until the exercise.
 #
-# Each thread calls `announce`, increments `x` in the `critical` function, and calls `withdraw`. The **Step t0** and
-# **Step t1** buttons let you choose which thread takes the next step. Find an order in which `x` stays 0 forever. Then
-# run the cell below the lab, which searches for such an order.
+# Each thread calls `announce`, increments `x` in the `critical` function, and calls `withdraw`.
+#
+# 1. Press *Step t0* or *Step t1* to choose which thread takes the next step. Find an order in which `x` stays 0
+#    forever. *Start over* lets you begin again.
+# 2. Run the cell below the lab, which searches for such an order.
 
-# %% name="lock-play" tags=["play"]
+# %% name="lock-play" tags=["play"] done=["memory.threads.t0.next == ['read', 'wants 1'] and memory.threads.t1.next == ['read', 'wants 0']", ""]
 def announce(memory, me):
     memory["wants", me] = True
     while memory["wants", 1 - me]:
@@ -82,7 +84,7 @@ explore_threads(second)
 # %% [markdown] name="lock-play-answer" tags=["play"]
 # <details><summary>What happened?</summary>
 #
-# Press **Step t0** and then **Step t1**. Both threads have now announced that they want the lock. Each waits for the
+# Press *Step t0* and then *Step t1*. Both threads have now announced that they want the lock. Each waits for the
 # other to withdraw, so neither ever increments `x`.
 #
 # </details>
@@ -217,6 +219,13 @@ for line, shorter in shared_memory.steps.without_one_write(enter):
     print("\nWithout", line)
     print(explore_threads(shared_memory.lock_users(shorter, leave)))
 
+# %% [markdown] name="lock-summary" tags=["reflect"]
+# ### In short
+#
+# A lock must provide mutual exclusion, and it must eventually let one of the waiting threads in. If threads look at the
+# lock before they take it, both may enter, whereas if they only announce themselves and wait, both may wait forever.
+# Plain reads and writes are enough for two threads, provided that a further variable decides which of them gives way.
+
 # %% [markdown] name="lock-next" tags=["reading"]
 # ### Where you will meet this again
 #
@@ -278,11 +287,13 @@ Lab(shared_memory.table(left_first, seats=3), seed=3, predict=Prediction(**share
 # %% [markdown] name="forks-play-task" tags=["play"]
 # ### Break it
 #
-# These four philosophers start with the fork on their right. In the run below, all of them get to eat. Use the buttons
-# **Step p0** to **Step p3** to choose a different order, and try to make the dinner go wrong. Then run the cell below
-# the lab, which searches for such an order.
+# These four philosophers start with the fork on their right. In the run below, all of them get to eat.
+#
+# 1. Press *Step p0*, *Step p1*, *Step p2* or *Step p3* to choose who takes the next step. Find an order in which nobody
+#    gets to eat. *Start over* lets you begin again.
+# 2. Run the cell below the lab, which searches for such an order.
 
-# %% name="forks-play" tags=["play"]
+# %% name="forks-play" tags=["play"] done=["len(memory.waiting) == 4", ""]
 def right_first(memory, me, left, right):
     with memory.lock("fork", right):
         with memory.lock("fork", left):
@@ -395,6 +406,13 @@ dslab.judge_threads("free-the-philosophers", dslab.shared_memory.steps.table_tri
 
 # %% name="forks-own" tags=["predict"] fold=true
 Lab(shared_memory.table(philosopher, seats=4), title="Your philosophers")
+
+# %% [markdown] name="forks-summary" tags=["reflect"]
+# ### In short
+#
+# A deadlock is a cycle of threads, each of which waits for a lock that the next one holds. It arises only in some
+# orders of steps, so a test can easily miss it. No such cycle can form if all threads acquire their locks in one agreed
+# order.
 
 # %% [markdown] name="forks-next" tags=["reading"]
 # ### Where you will meet this again

@@ -64,7 +64,7 @@ Lab(local_reads.cluster(3, server=local_reads.variants.AnswersCasItself, clients
 # Press play and watch the *Operations* tab. c2 reads at n2, then at n3, and then at n2 again. Which of the two rules
 # is violated?
 
-# %% name="histories-predict-wanders" tags=["play"] fold=true
+# %% name="histories-predict-wanders" tags=["play"] done=["answered('x' where result == '5') then answered('x' where result == '3')"] fold=true
 case = local_reads.cases.WANDERS
 Lab(local_reads.cluster(3), seed=case.seed, schedule=case.schedule, until=case.until, start=230,
     properties=[linearizable()], tab="Operations", title="A client changes replicas")
@@ -326,6 +326,13 @@ else:
 # Before you trust a checker's verdict, find out which definition it tests. dslab's checker calls the form above "strong
 # snapshot isolation". Its plain "snapshot isolation" allows an older snapshot and therefore accepts the stale read.
 
+# %% [markdown] name="guarantees-summary" tags=["reflect"]
+# ### In short
+#
+# Whether a stale read is a bug depends on the guarantee. Linearizability forbids every stale read, whereas the two
+# session guarantees forbid only a read that is older than what the same client has already written or read. A store can
+# therefore provide both without being linearizable, for example if each client sticks to one replica.
+
 # %% [markdown] name="guarantees-reading" tags=["reading"]
 # ### Reading
 #
@@ -352,7 +359,7 @@ from dslab.protocols.quorum import abd, workshop_cases, workshop_questions
 # ### Why not sort by time?
 #
 # The simplest checker would sort the operations by request time and try only that order. Test this idea on the next
-# run. Make your prediction, then press play. The *Operations* tab shows the history.
+# run, whose history appears in the *Operations* tab. Make your prediction, then press play.
 
 # %% name="next-predict" tags=["predict"] fold=true
 case = workshop_cases.OVERTAKEN_WRITE
@@ -496,6 +503,13 @@ print_search(history_from("""
 #
 # </details>
 
+# %% [markdown] name="next-summary" tags=["reflect"]
+# ### In short
+#
+# Overlapping operations may take effect in either order, so a checker can't just sort them by time. It searches for an
+# order that agrees with real time and explains every read, and it backtracks at each dead end. A write without a reply
+# may take effect at any time after its request, or never.
+
 # %% [markdown] name="next-reading" tags=["reading"]
 # ### Reading
 #
@@ -540,7 +554,7 @@ print_search(history_from("c1 writes x=1 from 0 to 1\n" + crowd + "c1 reads x=2 
 # ### A first idea
 #
 # Writes without a reply make this worse, because they overlap with everything that comes later. Could the checker just
-# leave them out? Make your prediction, then press play. The *Operations* tab shows the history.
+# leave them out? The next run has such a write, as its *Operations* tab shows. Make your prediction, then press play.
 
 # %% name="shortcut-predict" tags=["predict"] fold=true
 case = workshop_cases.NO_REPLY
@@ -652,6 +666,14 @@ print_search(history_from("c1 writes x=1 from 0 to 1\n" + crowd + "c1 reads x=2 
 # real checkers also remember their dead ends and never explore the same one twice.
 #
 # </details>
+
+# %% [markdown] name="shortcut-summary" tags=["reflect"]
+# ### In short
+#
+# The number of orders grows very quickly with the number of overlapping operations, so a checker needs shortcuts. It
+# can't leave out the writes without a reply, because a later read may have seen one. It may skip the alternatives to an
+# operation if that operation leaves the value unchanged in every position, but not if it merely does so in the current
+# one.
 
 # %% [markdown] name="shortcut-reading" tags=["reading"]
 # ### Reading
