@@ -273,7 +273,7 @@ class Student:
         way = target.replace(">", " to ")
         message = self.page.locator(f".dslab-message:not(.is-past)[aria-label*=', {way},']:visible").first
         if not message.count():
-            arrow = message_on_lanes(self.page, *target.split(">"))
+            arrow = message_on_lanes(self.page, *re.split("[>:]", target))
             self._require_easy_target(arrow)
             click_arrow(self.page, arrow)
             return
