@@ -97,7 +97,8 @@ class Ballots(Teller):
             executed = node.state.get("executed")
             in_order = not isinstance(executed, list) or executed == list(range(1, len(executed) + 1))
             return say(f"{node.id} learns that slot {number} holds `{what}`",
-                       "Slots are executed in order." if in_order else "It has executed slots out of order.")
+                       "So far, it has not executed any slot out of order." if in_order else
+                       "It has executed slots out of order.")
         under = named(slot.get("ballot"))
         if node.role in LEADING:
             return say(f"{node.id} proposes `{what}` for slot {number}",

@@ -17,7 +17,7 @@ ARRANGING = frozenset({"chain", "view", "role", "at_work"})
 PLACES = {
     "head": "It puts the updates in order and passes them on.",
     "middle": "It passes each update on to the next server.",
-    "tail": "It is the last to receive each update, and it replies to the clients.",
+    "tail": "It is the last to receive each update, and it answers reads.",
 }
 
 
@@ -39,6 +39,7 @@ class Chains(Teller):
             ping = self.reading.messages[event.message or 0]
             if ping.type == "Ping" and [ping.fields.get("number"), ping.source] == _view(fields)[:2]:
                 self.confirmed = _view(fields)[0]
+                self.situation = self._arrangement()
         if event.kind in STATUS or event.kind in WORLD or ARRANGING.intersection(changed_state(event)):
             self.situation = self._arrangement()
 
@@ -106,9 +107,13 @@ class Chains(Teller):
         has = len(_updates(tail.fields))
         ahead = [node for node in self.scene.nodes.values() if len(_updates(node.fields)) > has]
         if node := max(ahead, key=lambda node: node.role == "tail", default=None):
-            why = (f"{node.id} has applied as the tail" if node.role == "tail"
-                   else "is not committed until it reaches the tail")
-            return f"It lacks `{_command(_updates(node.fields)[has])}`, which {why}."
+            update = _updates(node.fields)[has]
+            why = "is not committed until it reaches the tail"
+            if node.role == "tail":
+                why = f"{node.id} has applied as the tail"
+            elif isinstance(update, list) and tuple(map(str, update[:2])) in self.answered:
+                why = f"has already been confirmed to {update[0]}"
+            return f"It lacks `{_command(update)}`, which {why}."
         return ""
 
     def tell_situation(self) -> str | None:
@@ -243,7 +248,7 @@ class Chains(Teller):
         if "silent" not in changed or not isinstance(silent, dict):
             return None
         if event.kind == "deliver":
-            reason = "A server that is silent for too long loses its role."
+            reason = f"It resets its count of how long {self.facts.sender(event)} has been silent."
             return say(f"{me} hears that {self.facts.sender(event)} is alive", reason)
         longest = max((ticks for ticks in silent.values() if isinstance(ticks, int)), default=0)
         if longest < 2:
@@ -279,7 +284,7 @@ class Chains(Teller):
         if len(updates) > len(had):
             what = _command(updates[-1])
             reason = {
-                "head": "It passes the update down the chain. The tail will reply.",
+                "head": f"It passes the update down the chain and {self._who_replies(event)}.",
                 "tail": "The update has now passed through the whole chain, so the tail replies.",
             }.get(role, f"It passes the update on to {after or 'the next server'}.")
             if chain == [me]:
@@ -300,6 +305,11 @@ class Chains(Teller):
                 return say(f"{me} treats update {known} as acknowledged", "But that update has not reached the tail.")
             return say(f"{me} learns that update {known} reached the tail", "It never has to send this update again.")
         return None
+
+    def _who_replies(self, event: Event) -> str:
+        sent = [*self.facts.sent_in.get(event.id, ()), *self.facts.sent_once_saved(event)]
+        replies = any(record.type == "ClientReply" for record in sent)
+        return "replies without waiting" if replies else "leaves the reply to the tail"
 
     def _resending(self, event: Event, successor: str, updates: list[Any], acknowledged: int) -> str:
         """Says whether a server in a new chain sends its successor every update that is still open."""

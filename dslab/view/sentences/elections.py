@@ -95,12 +95,25 @@ class Elections(Teller):
                 self._who_hears(node.id),
             )
         wins = f"{node.id} wins term {{term:{term}}}"
-        return say(
-            (f"{wins} with {votes} of {servers} votes", wins),
-            f"Any two majorities share a server, so no other candidate may win term {{term:{term}}}."
-            if 2 * votes > servers
-            else "That is not a majority, so another server could win this term too.",
-        )
+        headline = (f"{wins} with {votes} of {servers} votes", wins)
+        if 2 * votes <= servers:
+            return say(headline, "That is not a majority, so another server could win this term too.")
+        return say(headline, self._what_a_majority_means(event, node))
+
+    def _what_a_majority_means(self, event: Event, node: NodeScene) -> str:
+        """States the rule of overlapping majorities only if the run keeps it."""
+        term = f"term {{term:{node.term}}}"
+        rivals = {when: leader.id for when, leader in self.facts.new_leaders.items()
+                  if leader.term == node.term and when != event.id}
+        if rivals and min(rivals) < event.id:
+            return f"That is a majority, but {rivals[min(rivals)]} has won {term} before."
+        shown = [self.scene.nodes[name].fields.get("configuration") for name in self.nodes]
+        electorates = {tuple(found["voters"]) for found in shown if isinstance(found, dict) and found.get("voters")}
+        if len(electorates) > 1:
+            return f"It counts votes among `{' '.join(self.scene.voters_of(node.id))}`, by its own configuration."
+        if rivals:
+            return "That is a majority."
+        return f"Any two majorities share a server, so no other candidate may win {term}."
 
     def _who_hears(self, leader: str) -> str:
         others = [name for name in self.scene.running() if name != leader]
@@ -199,7 +212,7 @@ class Elections(Teller):
                 return f"{voter} is also a candidate and has voted for itself."
             return f"{voter} had voted for itself in term {{term:{term}}}."
         if recency(other) > recency(candidate):
-            return f"{voter}'s log is more up to date than {candidate.id}'s, so {candidate.id} must not become leader."
+            return f"{voter}'s log is more up to date than {candidate.id}'s, so {voter} must refuse."
         if _could_vote(other, term, request):
             return (f"{voter} has not voted in term {{term:{term}}}, and {candidate.id}'s log is at least as up to "
                     "date.")

@@ -12,10 +12,10 @@ from dslab.sim.verbs import NODE_VERBS
 from dslab.sim.wording import listed
 
 from ..gloss import short_name
-from ..scene import LEADING, STANDING, NodeScene, Reading, Scene, ignored
+from ..scene import LEADING, STANDING, NodeScene, Reading, Scene, changed_state, ignored
 from ..words import HEADLINE, Said, counted, fit, in_words, number_word, payload, say, shorten
 from .chains import CHAIN, is_unchained
-from .teller import is_majority, term_words
+from .teller import is_majority, term_words, voters_word
 
 
 def tell_action(event: Event, scene: Scene, reading: Reading) -> Said | None:
@@ -97,10 +97,11 @@ def _crash(event: Event, scene: Scene, reading: Reading) -> Said:
 
 def _voter_crashes(node: NodeScene, scene: Scene) -> Said:
     left, total, crashes = len(scene.running()), len(scene.voters), f"{node.id} crashes"
+    share = f"{left} of {total} {voters_word(total, scene)}"
     if not is_majority(left, scene):
-        return say(crashes, f"That leaves {left} of {total} servers running, which is not a majority.")
+        return say(crashes, f"That leaves {share} running, which is not a majority.")
     if not any(map(scene.reaches_majority, scene.servers)):
-        return say(crashes, f"{left} of {total} servers are still running, but none can reach a majority.")
+        return say(crashes, f"{share} are still running, but none can reach a majority.")
     if node.role in ("leader", "primary"):
         term = f" in {term_words(node)}" if node.term else ""
         headline = (f"{node.id}, the {node.role}{term}, crashes", f"{node.id}, the {node.role}, crashes")
@@ -111,7 +112,7 @@ def _voter_crashes(node: NodeScene, scene: Scene) -> Said:
         return say(headline, "No server is sending heartbeats now, so a follower's timer will expire.")
     if node.role in STANDING:
         return say(f"{crashes} during its election", "Another server can start an election when its timer expires.")
-    return say(crashes, f"{left} of {total} servers are still running, which is a majority.")
+    return say(crashes, f"{share} are still running, which is a majority.")
 
 
 def _restart(event: Event, scene: Scene, reading: Reading) -> Said:
@@ -381,6 +382,15 @@ def request_headline(event: Event) -> str:
     return fit(HEADLINE, f"{event.node} {asks} `{command}`", f"{event.node} sends {to} a request")
 
 
+def _bypasses_log(invoke: Event, reading: Reading) -> bool:
+    """Whether a request arrives and leaves the log as it is, as a read does that the leader answers from its store."""
+    for number in range(invoke.id + 1, len(reading.events)):
+        event = reading.events[number]
+        if event.kind == "deliver" and event.cause == invoke.id:
+            return "log" not in changed_state(event)
+    return False
+
+
 def _invoke(event: Event, scene: Scene, reading: Reading) -> Said:
     headline, to = request_headline(event), event.detail["to"]
     server = scene.nodes.get(to)
@@ -397,7 +407,8 @@ def _invoke(event: Event, scene: Scene, reading: Reading) -> Said:
     if server.role in CHAIN:
         return say(headline, f"{to} is {'in' if server.role == 'middle' else 'at'} the {server.role} of the chain.")
     if server.leads:
-        first = "appends the command to its log first" if "log" in server.fields else "handles the request itself"
+        appends = "log" in server.fields and not _bypasses_log(event, reading)
+        first = "appends the command to its log first" if appends else "handles the request itself"
         return say(headline, f"{to} is {office(server)}, so it {first}.")
     leader, primary = server.fields.get("leader"), server.fields.get("primary")
     if isinstance(primary or leader, str) and (why := scene.obstacle(to, str(primary or leader))):

@@ -10,7 +10,7 @@ from dslab.sim.wording import listed
 from ..scene import LEADING, NodeScene, changed_state, index_of, term_of
 from ..words import Said, payload, replica_holds, say
 from .elections import recency
-from .replication import common_prefix, held_by
+from .replication import common_prefix, count_copies
 from .teller import Facts, Teller, is_majority, turning
 
 LATE_US = 25_000  # a message that is overtaken within less time is routine
@@ -130,17 +130,16 @@ class LogTurns(Teller):
             return None
         if self.repeated == (last, entries[-1]) and (store := node.fields.get("store")):
             return _major(f"{me} commits {_command(entries[-1])} a second time", replica_holds(store), "commits twice")
-        held = len(self.scene.holders(last, entries[-1]))
         headline = (f"{me} commits {list_commands(entries)}", f"{me} commits up to entry {last}")
-        copies = held_by(held, len(self.scene.voters))
-        if not is_majority(held, self.scene) and not self.scene.configuration:
+        copies = count_copies(self.scene, node, last, entries[-1])
+        if not copies.is_majority and not self.scene.configuration:
             return _major((f"{headline[0]} without a majority", *headline), f"{copies}.", "commits early")
         if 0 < term_of(entries[-1]) < node.term:
             if last > known:
                 self.counted[last] = me
             return _major(
                 (f"{headline[0]} from an earlier term", *headline),
-                f"{copies.removesuffix(' it')} the entry, and the leader ignores its term.",
+                f"{str(copies).removesuffix(' it')} the entry, and the leader ignores its term.",
                 "commits early",
             )
         if 0 < term_of(entries[0]) < node.term:
@@ -180,7 +179,10 @@ class LogTurns(Teller):
         first = node.base + same + 1
         done = [entry for index, entry in enumerate(lost, first) if entry == self.committed.get(index)]
         twins = [entry for entry in (*self.committed.values(), *node.log[same:]) if _command(entry) == what]
-        if done or first <= index_of(old.get("commit_index")):
+        believed = first <= index_of(old.get("commit_index"))
+        if believed and not done and first in self.committed:
+            said = say(headline, f"That violates safety: it had wrongly treated {_command(lost[0])} as committed.")
+        elif done or believed:
             said = say(headline, f"That violates safety: {_command((done or lost)[0])} had been committed.")
         elif twins and twins[0] != lost[0] and term_of(lost[0]):
             said = self._loses_twin(node, lost[0], twins[0], sender)

@@ -40,9 +40,8 @@ class Merges(Teller):
         if sender is None or sender not in self.scene.servers:
             if event.kind == "deliver" and "state" in changed:
                 why = self.facts.unreached(me, self.scene.servers)
-                others = (f", although {with_pronoun(me, why)}." if why else
-                          ". The other replicas learn of the update later.")
-                return say((f"{me} is updated: `{value}`", f"{me} is updated"), f"It replies at once{others}")
+                others = f"although {with_pronoun(me, why)}" if why else "without consulting the other replicas"
+                return say((f"{me} is updated: `{value}`", f"{me} is updated"), f"It replies at once, {others}.")
             return None
         sent = self.reading.messages[event.message or 0].fields
         seen, had, theirs = (_counts(shown.get("seen")) for shown in (fields, old, sent))
@@ -55,6 +54,8 @@ class Merges(Teller):
         updates = counted(new, "update")
         if new <= 0:
             return say(merges, "The message contains no new updates, but the merge changes its state.")
+        if "state" not in changed:
+            return say(merges, f"The message reports {updates} as new, but {me}'s state does not change.")
         if any(count > theirs.get(name, 0) for name, count in had.items()):
             return say(merges, f"Each had updates that the other lacked. {me} learns of {updates}.")
         catches_up = f"{me} catches up with {sender}"

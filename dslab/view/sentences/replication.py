@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, NamedTuple
 
 from dslab.sim import Event
 
-from ..scene import LEADING, NodeScene, index_of, term_of
+from ..scene import LEADING, NodeScene, Scene, changed_state, index_of, term_of
 from ..words import Said, counted, number_word, payload, say, span
-from .teller import Facts, Teller, is_majority, turning
+from .teller import Facts, Teller, turning, voters_word
 
 
 class Replication(Teller):
@@ -17,12 +17,26 @@ class Replication(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.committed: list[Any] = []      # the entries that were ever committed, as they stood then
+        self.first_index: dict[str, int] = {}       # where each client's request was first committed
+
+    def tell_event(self, event: Event) -> Said | None:
+        """Tells a snapshot that arrives too late to be of use."""
+        if event.kind != "deliver" or event.node not in self.nodes:
+            return None
+        got, node = self.reading.messages[event.message or 0], self.scene.nodes[event.node]
+        if got.type != "InstallSnapshot" or changed_state(event):
+            return None
+        index, applied = index_of(got.fields.get("last_index")), index_of(node.fields.get("last_applied"))
+        if not 0 < index <= applied:
+            return None
+        return say(f"{node.id} ignores {got.source}'s snapshot up to entry {index}",
+                   f"It has already applied the entries up to {applied}.")
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         if "snapshot_index" in changed and node.base > index_of(old.get("snapshot_index")):
             return self._compacts(event, node)
         if "commit_index" in changed and (node.role in LEADING or "log" not in changed):
-            return self._commits(node, old)
+            return self._commits(event, node, old)
         if "log" in changed:
             return self._log(event, node, old)
         return None
@@ -43,7 +57,7 @@ class Replication(Teller):
                        _about_last(self._needs(node.id), index, several))
         term = f" of term {{term:{term_of(entry)}}}" if term_of(entry) else ""
         what = f"entries {span(first, index)}" if several else f"entry {index}{term}"
-        return say(f"{node.id} appends {what}", _about_last(self._how_safe(index, entry, node.term), index, several))
+        return say(f"{node.id} appends {what}", _about_last(self._how_safe(node, index, entry), index, several))
 
     def _compacts(self, event: Event, node: NodeScene) -> Said:
         """A snapshot takes the place of the beginning of the log: one of its own, or another server's."""
@@ -63,25 +77,26 @@ class Replication(Teller):
             return f"It is safe only once a majority holds it, and {leader} cannot reach one."
         if self._changing():
             return "It is safe only once majorities of the old and the new servers hold it."
+        voters = voters_word(total, self.scene)
         if total == 1:
-            return "It is the only server, so it does not wait for other copies."
-        return f"It is safe only once a majority of the {number_word(total)} servers hold it."
+            return f"It is the only {voters[:-1]}, so it does not wait for other copies."
+        return f"It is safe only once a majority of the {number_word(total)} {voters} hold it."
 
     def _changing(self) -> bool:
         """Whether two majorities count: of the old and of the new servers."""
         now = self.scene.configuration
         return now is not None and bool(now["outgoing"])
 
-    def _how_safe(self, index: int, entry: Any, term: int) -> str:
-        held, total = len(self.scene.holders(index, entry)), len(self.scene.voters)
+    def _how_safe(self, node: NodeScene, index: int, entry: Any) -> str:
+        copies = count_copies(self.scene, node, index, entry)
         if self._changing():
             return "Committing it takes majorities of both the old and the new servers."
-        if not is_majority(held, self.scene):
-            return f"{held_by(held, total)}. That is not a majority."
-        if 0 < term_of(entry) < term and index > len(self.committed):
+        if not copies.is_majority:
+            return f"{copies}. That is not a majority."
+        if 0 < term_of(entry) < node.term and index > len(self.committed):
             # section 5.4.2 of the Raft paper: counting copies commits entries of the current term only
             return "A majority holds it, but as an old-term entry it is not yet safe."
-        return f"{held_by(held, total)}{'' if held == total else '. That is a majority'}."
+        return copies.enough()
 
     def _truncates(self, event: Event, node: NodeScene, old: dict[str, Any], same: int) -> Said:
         before = old["log"]
@@ -91,7 +106,10 @@ class Replication(Teller):
         of_term = f" of term {{term:{term}}}" if term and not several else ""
         headline = f"{node.id} discards {gone}{of_term}"
         first = self.committed[base + same] if 0 <= base + same < len(self.committed) else None
-        if before[same] == first or base + same < index_of(old.get("commit_index")):
+        believed = base + same < index_of(old.get("commit_index"))
+        if believed and first not in (None, before[same]):
+            return say(headline, f"It had wrongly treated entry {base + same + 1} as committed, which violates safety.")
+        if believed or before[same] == first:
             return say(headline, f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, so this "
                                  "violates safety.")
         they, sender = "They were" if several else "It was", self.facts.sender(event)
@@ -99,32 +117,62 @@ class Replication(Teller):
             return say(headline, f"{they} never committed, and {sender} has a different entry at that index.")
         return say(headline, f"{they} never committed.")
 
-    def _commits(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
+    def _commits(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         index, before = node.committed, index_of(old.get("commit_index"))
         if index <= before:
             return None
         several = index > before + 1
         what = f"entries {span(before + 1, index)}" if several else f"entry {index}"
         entry = node.entry_at(index)
-        self.committed += [node.entry_at(i) for i in range(len(self.committed) + 1, min(index, node.last_index) + 1)]
+        for new in range(len(self.committed) + 1, min(index, node.last_index) + 1):
+            self.committed.append(node.entry_at(new))
+            if request := _request(self.committed[-1]):
+                self.first_index.setdefault(request, new)
         if node.role in LEADING:
             headline = (f"{node.id} commits {what} in term {{term:{node.term}}}", f"{node.id} commits {what}")
-            return say(headline, _about_last(self._why_safe(index, entry, node.term), index, several))
+            return say(headline, _about_last(self._why_safe(event, node, index, entry), index, several))
+        for own in range(max(before, node.base) + 1, min(index, node.last_index) + 1):
+            if self.committed[own - 1] not in (None, node.entry_at(own)):
+                return say(f"{node.id} treats {what} as committed",
+                           f"A different entry had already been committed at index {own}.")
         source = node.fields.get("leader") or "Another server"
         applied = entry is not None and node.fields.get("last_applied") == index
-        now = f" {node.id} now applies `{payload(entry)}`." if applied else ""
+        now = self._applies(node, index, entry, several) if applied else ""
         learns = f"{node.id} learns that {what} {'are' if several else 'is'} committed"
         return say(learns, f"{source} has sent its commit index.{now}")
 
-    def _why_safe(self, index: int, entry: Any, term: int) -> str:
-        held, total = len(self.scene.holders(index, entry)), len(self.scene.voters)
+    def _applies(self, node: NodeScene, index: int, entry: Any, several: bool) -> str:
+        """Says what a follower has done with an entry, as far as its store shows it."""
+        key, is_write, value = str(entry.get("command") if isinstance(entry, dict) else "").partition("=")
+        store = node.fields.get("store")
+        lacks_value = bool(is_write) and key.isidentifier() and isinstance(store, dict) and str(store.get(key)) != value
+        request = _request(entry)
+        if request and self.first_index.get(request, index) < index:
+            return f" {node.id} skips `{payload(entry)}` as a retry." if lacks_value else ""
+        if lacks_value:
+            return ""
+        return f" {node.id} now applies {'them, up to ' if several else ''}`{payload(entry)}`."
+
+    def _why_safe(self, event: Event, node: NodeScene, index: int, entry: Any) -> str:
+        copies = count_copies(self.scene, node, index, entry)
         if self._changing():
             return "A majority of the old servers and a majority of the new ones hold it."
-        if not is_majority(held, self.scene):
-            return f"Only {held_by(held, total).lower()}, so a later leader may lack it."
-        if 0 < term_of(entry) < term:
+        if not copies.is_majority:
+            return f"Only {str(copies).lower()}, so a later leader may lack it."
+        if 0 < term_of(entry) < node.term:
             return f"It is from old term {{term:{term_of(entry)}}}, so a later leader may still erase it."
-        return f"{held_by(held, total)}, so every later leader must keep it."
+        leaders = self.facts.new_leaders.items()
+        later = [leader for when, leader in leaders if when > event.id or leader.term > node.term]
+        if any(index > leader.base and leader.entry_at(index) != entry for leader in later):
+            return copies.enough()
+        return f"{copies}, so every later leader must keep it."
+
+
+def _request(entry: Any) -> str | None:
+    """Identifies the client's request in an entry. A change of members takes two entries, with different commands."""
+    if not isinstance(entry, dict) or not entry.get("client") or not index_of(entry.get("number")):
+        return None
+    return repr((entry["client"], entry["number"], entry.get("command")))
 
 
 def common_prefix(event: Event, before: list[Any], log: list[Any]) -> int:
@@ -137,15 +185,38 @@ def common_prefix(event: Event, before: list[Any], log: list[Any]) -> int:
 
 def _about_last(reason: str, index: int, several: bool) -> str:
     """Names the entry that a reason calls "it", where the headline has several."""
-    if not several or reason.startswith("It is the only server"):
+    if not several or reason.startswith("It is the only "):
         return reason
     return f"Entry {index}{reason[2:]}" if reason.startswith("It ") else reason.replace(" it", f" entry {index}", 1)
 
 
-def held_by(held: int, total: int) -> str:
-    """Says how many servers hold an entry."""
-    if held == total:
-        return {1: "The only server holds it", 2: "Both servers hold it"}.get(
-            total, f"All {number_word(total)} servers hold it")
-    some = number_word(held).capitalize() if held else "None"
-    return f"{some} of {number_word(total)} servers {'holds' if held == 1 else 'hold'} it"
+class Copies(NamedTuple):
+    """How many voters hold an entry. Its text says so in a sentence without a full stop."""
+
+    held: int
+    total: int
+    voters: str
+
+    @property
+    def is_majority(self) -> bool:
+        return 2 * self.held > self.total
+
+    def __str__(self) -> str:
+        total = f"{number_word(self.total)} {self.voters}"
+        if self.held == self.total:
+            few = {1: f"The only {self.voters[:-1]} holds it", 2: f"Both {self.voters} hold it"}
+            return few.get(self.total, f"All {total} hold it")
+        some = number_word(self.held).capitalize() if self.held else "None"
+        return f"{some} of {total} {'holds' if self.held == 1 else 'hold'} it"
+
+    def enough(self) -> str:
+        """Says that a majority holds the entry, and draws no conclusion from that."""
+        return f"{self}." if self.held == self.total else f"{self}. That is a majority."
+
+
+def count_copies(scene: Scene, node: NodeScene, index: int, entry: Any) -> Copies:
+    """Counts among the voters of this server's leader, since two leaders may go by different configurations."""
+    leader = str(node.fields.get("leader"))
+    voters = scene.voters_of(leader if leader in scene.nodes else node.id)
+    held = sum(index <= scene.nodes[name].base or scene.nodes[name].entry_at(index) == entry for name in voters)
+    return Copies(held, len(voters), voters_word(len(voters), scene))

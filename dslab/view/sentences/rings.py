@@ -281,7 +281,7 @@ class Rings(Teller):
         silence = self.scene.silence(me, now[0])
         if not was:
             returns = old.get("predecessor") or any(name for _, name in pairs_in(old.get("fingers")))
-            does = "falls back on" if returns else "joins the ring just before"
+            does = "falls back on" if returns else "joins the ring with successor"
             said = say(f"{me} {does} {now[0]}",
                        f"But {silence}." if silence else f"{shape or 'It now knows a successor'}.")
             if now[0] == old.get("predecessor") and not silence:

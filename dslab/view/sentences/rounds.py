@@ -92,7 +92,7 @@ class Rounds(Teller):
                 headline = f"{node.id} sees a tie and defaults to `{decision}`"
         values = [f"`{value}` {({1: 'once', 2: 'twice'}).get(count, f'{count} times')}"
                   for value, count in counts.items()]
-        return say(headline, f"It has received {listed(values) or 'nothing'}.")
+        return say(headline, f"It has received {listed(values)}." if values else "It has no record of any order.")
 
     def tell_situation(self) -> str | None:
         nodes = [self.scene.nodes[name] for name in self.nodes]

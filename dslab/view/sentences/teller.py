@@ -11,11 +11,13 @@ system, because users may reuse that name for something else. To add a topic:
 4. During playback, a lab tells only a story. Wrap each sentence that belongs in it in `turning(...)`, and describe
    the state between them in `tell_situation`, in at most 110 characters. That description must be true after every
    event, and must not mention later ones. It is asked for often, so measure its cost with tests/benchmarks/click.py.
-5. A student's node may not follow the protocol, so give a reason only if the trace bears it out. In tests/faults/,
-   check each reason in a `*_claims.py`, and each description in a `*_situations.py`.
+5. A student's node may not follow the protocol, so give a reason only if the trace bears it out, and state a general
+   rule only in a run that keeps it. In tests/faults/, check each reason in a `*_claims.py`, and each description in a
+   `*_situations.py`.
 
-The scripts in tests/faults/ try the result. stories.py prints a lab's story, and broken.py checks what is said of
-wrong nodes. sweep.py also shows the exceptions of `tell_turn` and `tell_situation`, for which a lab omits the sentence.
+The scripts in tests/faults/ try the result. stories.py prints a lab's story, broken.py checks what is said of wrong
+nodes, and workshops.py checks the runs that the workshops ask for. sweep.py also shows the exceptions of `tell_turn`
+and `tell_situation`, for which a lab omits the sentence.
 """
 
 from __future__ import annotations
@@ -28,7 +30,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..gloss import glossary, message_name, plain_senders
-from ..scene import NodeScene, Reading, Scene, changed_state, first_scene
+from ..scene import LEADING, NodeScene, Reading, Scene, changed_state, first_scene, scenes_at
 from ..words import Said, any_of, counted, say, with_pronoun
 
 SILENT: Said = ("", "")     # a teller's answer for an event that needs no sentence
@@ -82,6 +84,11 @@ def is_majority(count: int, scene: Scene) -> bool:
     return 2 * count > len(scene.voters)
 
 
+def voters_word(total: int, scene: Scene) -> str:
+    """Returns the noun for so many voters. It is "servers", unless the lab also draws servers without a vote."""
+    return "voters" if scene.configuration and total < len(scene.servers) else "servers"
+
+
 def term_words(node: NodeScene) -> str:
     """ "term 2", "view 2" or "epoch 2", as the node's own code calls it."""
     word = next((name for name in ("term", "view", "epoch") if name in node.fields), "term")
@@ -124,6 +131,19 @@ class Facts:
     @cached_property
     def _writes(self) -> list[Event]:
         return [event for event in self.reading.events if event.kind == "write"]
+
+    @cached_property
+    def new_leaders(self) -> dict[int, NodeScene]:
+        """Each server as it was on becoming leader, by event, in the whole run. Empty if that happens only once.
+
+        A teller may use later events to omit a general rule that the run will break, but never to announce them.
+        """
+        wins = [event for event in self.reading.events
+                if any(change[0] == "role" and change[1] in LEADING for change in event.patch)]
+        if len(wins) < 2:
+            return {}
+        scenes = scenes_at(self.reading, [win.id for win in wins])
+        return {win.id: scene.nodes[win.node or ""] for win, scene in zip(wins, scenes, strict=True)}
 
     def sent_once_saved(self, event: Event) -> list[MessageRecord]:
         """Returns the messages that leave with the disk write which a step has to wait for, if there is one."""
