@@ -99,7 +99,7 @@ PAXOS: dict[str, Callable[..., bool]] = {
         {*re.split(", | and ", names)} <= {me, *(m.source for m in _received(t, me, "Accepted"))}
         and 2 * len(re.split(", | and ", names)) > len(having(t, "promised"))
     ),
-    r"Slots are executed in order": lambda t, me: (
+    r"has not executed any slot out of order": lambda t, me: (
         list(t.get(me, "executed")) == list(range(1, len(t.get(me, "executed")) + 1))
     ),
 }

@@ -59,7 +59,8 @@ def is_silent_since_loss(truth, source, name, target):
     if not sent(truth) or not is_silent(truth):
         return False
     last = max(sent(truth), key=lambda message: message.end_event)
-    return (last.source, last.type.lower(), last.target, last.fate) == (source, name.lower(), target, "dropped")
+    kind = name.removesuffix(" message").strip("“”").replace(" ", "").lower()
+    return (last.source, last.type.lower(), last.target, last.fate) == (source, kind, target, "dropped")
 
 
 DOES = r"((?:is|are) (?:cut|slow)|loses? messages|duplicates? messages)\."
@@ -75,7 +76,7 @@ CLAIMS = {
     ),
     r"Nothing has been sent yet\.": lambda t: not sent(t),
     r"Nothing more is being sent\.": is_silent,
-    r"Nothing has been sent since (\w+)'s (\w+) to (\w+) was lost\.": is_silent_since_loss,
+    r"Nothing has been sent since (\w+)'s (\w+|“.*” message) to (\w+) was lost\.": is_silent_since_loss,
     r"(\w+) is (down|paused|offline)\.": lambda t, name, word: t.nodes[name].status == STATUS[word],
     rf"{NAMES} are (down|not running)\.": have_stopped,
     r"(\w+) servers are (down|not running)\.": so_many_have_stopped,

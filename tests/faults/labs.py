@@ -38,11 +38,15 @@ class Cell(NamedTuple):
 
     Attributes:
         mutants: the same cell with each wrong answer that it would run, named NOTEBOOK/CELL/MUTANT.
+        text: its code.
+        earlier: all statements before it in its notebook, of which an edit may need more than the cell does.
     """
 
     name: str
     statements: list[Statement]
     mutants: tuple[Cell, ...] = ()
+    text: str = ""
+    earlier: tuple[Statement, ...] = ()
 
 
 class Mutant(NamedTuple):
@@ -70,6 +74,11 @@ def _statement(file: str, tree: ast.stmt) -> Statement:
     loops = [node.target for node in ast.walk(tree) if isinstance(node, ast.comprehension | ast.For)]
     local = {node.id for target in loops for node in ast.walk(target) if isinstance(node, ast.Name)}
     return Statement(file, tree, reads - local, binds - local)
+
+
+def _statements(file: str, text: str) -> list[Statement]:
+    linecache.cache[file] = len(text), None, text.splitlines(True), file
+    return [_statement(file, statement) for statement in ast.parse(text).body]
 
 
 def _with_needs(own: list[Statement], earlier: list[Statement]) -> list[Statement]:
@@ -109,17 +118,28 @@ def cells() -> list[Cell]:
             if re.search(r"^[%!]", cell.text, re.MULTILINE):
                 programs.update(re.findall(r"%%program (\w+)", cell.text))
                 continue
-            file, tree = f"<{source.path.stem} {cell.name}>", ast.parse(cell.text)
-            linecache.cache[file] = len(cell.text), None, cell.text.splitlines(True), file
-            own = [_statement(file, statement) for statement in tree.body]
+            tree = ast.parse(cell.text)
+            own = _statements(f"<{source.path.stem} {cell.name}>", cell.text)
             if "mutant" in cell.tags:
                 mutants.append(Mutant(cell.name, len(earlier), own))
                 continue
             called = {ast.unparse(node.func).split(".")[-1] for node in ast.walk(tree) if isinstance(node, ast.Call)}
             if called & openers and not any(statement.reads & programs for statement in own):
-                found.append(_cell(f"{source.path.stem}/{cell.name}", own, earlier, mutants))
+                opener = _cell(f"{source.path.stem}/{cell.name}", own, earlier, mutants)
+                found.append(opener._replace(text=cell.text, earlier=tuple(earlier)))
             earlier += own
     return found
+
+
+def edited(cell: Cell, edits: list[str]) -> Cell:
+    """Returns the cell after a reader has made these edits, each of the form "OLD => NEW"."""
+    text = cell.text
+    for edit in edits:
+        old, new = edit.split(" => ")
+        assert old in text, f"{cell.name} does not contain {old!r}"
+        text = text.replace(old, new)
+    own = _statements(f"<{cell.name} {edits}>", text)
+    return Cell(cell.name, _with_needs(own, list(cell.earlier)), text=text)
 
 
 def open_labs(cell: Cell, every_switch: bool = False) -> list[Opened]:

@@ -154,11 +154,11 @@ CLAIMS = {
     r"^(\w+) is leader.*resets each follower's":
         lambda t, name: all(t.delivers(name, other) for other in t.running()),
     r"The others hear of it with": lambda t: all_get_it(t, t.running()),
-    r"The next heartbeat will carry it|The other replicas learn of the update|so that they can check":
+    r"The next heartbeat will carry it|so that they can check":
         lambda t: all_get_it(t, t.servers),
     rf"(?:The message goes to|It passes the update on to|^\w+ repairs) {NAMES}":
         lambda t, names: all_get_it(t, named(t, names)),
-    r"The tail will reply": chain_is_whole,
+    r"leaves the reply to the tail": chain_is_whole,
     r"The links between (\w+) and (\w+) may still work": lambda t, a, b: b in t.reach(a),
     r"(?:appends|commits) entry (\d+).* / (\w+) of \w+ servers holds? it": holders,
     r"The page has been printed":
