@@ -44,15 +44,15 @@ from dslab.protocols import generals, pbft
 #
 # The commander is n1. You can see who is faulty, but the generals can't. Press play. Can n2 tell who is lying?
 
-# %% name="generals-predict" tags=["play"] fold=true
+# %% name="generals-predict" tags=["play"] done=["n2.decision != none"] fold=true targets=["*Play*"]
 case = generals.cases.THREE_COMMANDER
 Lab(generals.cluster(3), seed=case.seed, schedule=case.schedule, until=case.until, start=18, title="Three generals")
 
 # %% [markdown] name="generals-lieutenant-task" tags=["play"]
 # Neither n2 nor n3 found a majority, so both retreated. In the next run, the commander is correct and n3 lies. Press
-# play and compare the messages that n2 receives.
+# play and compare the messages that n2 receives with those in the first run. What does n2 decide?
 
-# %% name="generals-lieutenant" tags=["play"] fold=true
+# %% name="generals-lieutenant" tags=["play"] done=["n2.decision != none"] fold=true targets=["*Play*"]
 case = generals.cases.THREE_LIEUTENANT
 Lab(generals.cluster(3), seed=case.seed, schedule=case.schedule, until=case.until, start=18, title="Now n3 lies")
 
@@ -70,10 +70,13 @@ Lab(generals.cluster(3), seed=case.seed, schedule=case.schedule, until=case.unti
 # %% [markdown] name="generals-play-task" tags=["play"]
 # ### Break it with four generals
 #
-# Each key in `lies` is a faulty general, and its value is the general to whom it always says "retreat". Press play. Why
-# does n4 attack anyway? Then add a second faulty general so that the two correct lieutenants reach different decisions.
+# Each key in `lies` is a faulty general, and its value is the general to whom it always says "retreat".
+#
+# 1. Press play. Why does n4 attack anyway?
+# 2. Add a second faulty general to `lies` so that the two correct lieutenants reach different decisions. Run the cell
+#    again and press play.
 
-# %% name="generals-play-four" tags=["play"]
+# %% name="generals-play-four" tags=["play"] done=["n4.decision == 'attack'", "violated('interactive_consistency_1')"] targets=["*Play*", ""]
 lies = {"n1": "n4"}
 
 schedule = [{"at": 1, "do": "turn_traitor", "node": faulty, "behaviour": "equivocate", "to": [listener],
@@ -100,10 +103,12 @@ for f in 1, 2, 3, 4:
 # ### Signed messages
 #
 # A *signature* proves who wrote a message: anyone can verify it, and nobody can forge it. If orders are signed, n3 can
-# no longer fabricate a "retreat".
+# no longer fabricate a "retreat". In the second run with three generals, n2 would ignore n3's report, which lacks the
+# commander's signature, and attack.
 #
-# The next lab runs PBFT, whose servers can't forge each other's messages. The primary, n1, equivocates but otherwise
-# follows the protocol. Make your prediction, then press play.
+# But do signatures also help against a faulty commander? Our generals can't sign, so the next lab runs PBFT instead,
+# whose four servers can't forge each other's messages. Its primary, n1, takes the place of the commander. It
+# equivocates but otherwise follows the protocol. Make your prediction, then press play.
 
 # %% name="liars-predict-signed" tags=["predict"] fold=true
 case = pbft.cases.HALF_AND_HALF
@@ -114,11 +119,17 @@ Lab(pbft.cluster(4, clients=2), seed=case.seed, schedule=case.schedule, until=ca
 # <details><summary>What do signatures change?</summary>
 #
 # They can't stop n1 from signing two different messages, so the others must still compare what they have heard.
-# However, two different signed orders prove that the commander is faulty, in which case all lieutenants retreat. Three
-# generals can thus tolerate a faulty one, provided that the system is synchronous. If it is only partially synchronous,
-# consensus requires 3f + 1 servers even with signatures.
+# However, two different signed orders prove that their author is faulty.
 #
 # </details>
+#
+# Now look back at the first run with three generals, in which the commander equivocates. With signatures, n2 and n3
+# would each end up holding both signed orders, so both would know that the commander is faulty, and would retreat.
+# Unlike before, n2 can tell the two runs apart.
+#
+# Lamport, Shostak and Pease prove that three generals who sign their messages can tolerate a faulty one. Their protocol
+# needs a synchronous system, because a lieutenant must know when no second order can still arrive. PBFT assumes only
+# partial synchrony, under which consensus requires 3f + 1 servers even with signatures.
 
 # %% [markdown] name="follow-the-majority-statement" tags=["exercise"]
 # ### Exercise: follow the majority (10 minutes)
@@ -205,6 +216,13 @@ dslab.judge_generated("follow-the-majority", decide, dslab.generals.deciding.SPE
 
 # %% name="generals-own" tags=["experiment"]
 print(generals.deciding.try_every_lie(yours_or("decide", None), sizes=[3, 4]))
+
+# %% [markdown] name="generals-in-short" tags=["explain"]
+# ### In short
+#
+# Without signatures, three generals can't tolerate a faulty one, because a lieutenant can't tell which of the other two
+# is lying. Four can, if the lieutenants compare what they have heard, and in general f faulty generals require 3f + 1
+# in total. Signatures remove this bound in a synchronous system, but not in a partially synchronous one.
 
 # %% [markdown] name="generals-reading" tags=["reading"]
 # ### Reading
