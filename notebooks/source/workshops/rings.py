@@ -51,13 +51,15 @@ Lab(placement_steps.by_point(6), schedule=case.schedule, until=case.until, start
 # independent, but those of n1 and n2 were not, because the two servers share a power supply.
 #
 # A group of servers that can fail together is called a *failure domain*. It may be one computer, a rack or a whole data
-# centre. In this part, the failure domains are three racks named a, b and c. The code and the checks refer to a
-# server's rack as its *host*, so "host a fails" means that all the servers in rack a stop.
+# centre. The rule for placing replicas is the same for all of them.
+#
+# For the rest of this part, we use the smallest kind. A *host* is one computer, which may run several servers, for
+# example as virtual machines. When a host fails, all its servers stop.
 #
 # ### Lose a key
 #
-# This ring has five servers and stores each key on the first two servers clockwise from the key. Its points are as
-# follows:
+# This ring has five servers on the hosts a, b and c, and it stores each key on the first two servers clockwise from the
+# key. Its points are as follows:
 #
 # | position | 20 | 60 | 95 | 130 | 160 | 200 | 240 |
 # |---|---|---|---|---|---|---|---|
@@ -65,9 +67,9 @@ Lab(placement_steps.by_point(6), schedule=case.schedule, until=case.until, start
 # | host | a | b | a | a | c | c | b |
 #
 # A client writes a key, host a fails, and the client reads the key. In the code, `#40` means the key at position 40.
-# Change `position` so that the read gets no reply. Then run the cell again and press play.
+# Change `position` so that the read gets no reply and the client has to retry. Run the cell again and press play.
 
-# %% name="rack-break" tags=["play"] catalogue="S15"
+# %% name="rack-break" tags=["play"] done=["had('crash', 'n3') then sent('ClientRequest', 'c1', 'n5')"] catalogue="S15"
 position = 40
 
 power_cut = [
@@ -203,7 +205,7 @@ dslab.verify("ring-copies", holders, dslab.consistent_hashing.placement_steps.co
 # These five servers use your function. The client writes the key at position 80, and host a fails again. Press play.
 # Which server still has the key?
 
-# %% name="rack-own" tags=["play"] fold=true
+# %% name="rack-own" tags=["play"] done=["answered('#80')"] fold=true targets=["*Play*"]
 lab = Lab(placement_steps.copying(holders, 5), until=600, title="Your ring")
 lab.request("#80=tea", to="n5", at=10)
 lab.crash("n1", at=100)
@@ -214,10 +216,16 @@ lab
 # %% [markdown] name="rack-own-answer" tags=["play"]
 # <details><summary>Answer</summary>
 #
-# n4 has it, because your function skipped n1. Every key now survives the failure of any single host. A fire in the
-# building could still destroy all the hosts, so large stores also spread their replicas across several data centres.
+# n4 has it, because your function skipped n1. Every key now survives the failure of any single host. A power cut or a
+# fire could still take out all the hosts, so large stores apply the same rule to racks and to data centres.
 #
 # </details>
+
+# %% [markdown] name="rack-in-short" tags=["explain"]
+# ### In short
+#
+# Replicas protect a key only if they don't fail together. A ring knows only about positions, so neighbouring servers
+# may share a host or a rack. A store should therefore put each of a key's replicas in a different failure domain.
 
 # %% [markdown] name="rack-reading" tags=["reading"]
 # ### Reading
@@ -249,9 +257,9 @@ from dslab.protocols import consistent_hashing, hash_table
 # hash modulo the number of buckets. However, this rule comes at a cost when the table grows.
 #
 # Our table holds eight keys in four buckets, and inserting one more doubles the number of buckets. Press *Request* and
-# send `a=1`. How many of the eight keys move to a different bucket?
+# then *Send* to insert `a=1`. How many of the eight keys move to a different bucket?
 
-# %% name="placement-table" tags=["play"] fold=true
+# %% name="placement-table" tags=["play"] done=["reached('table_has_grown')"] fold=true targets=["*Request*; *Send*"]
 eight_keys = [{"at": 20 * i, "do": "request", "command": f"k{i}={i}"} for i in range(1, 9)]
 Lab(hash_table.cluster(), schedule=eight_keys, until=600, start=250, tab="Buckets", request="a=1", title="A hash table")
 
@@ -286,7 +294,7 @@ Lab(one_point, schedule=case.schedule, until=case.until, start=90,
 # holds more than 1.7 times the average. With 16 points per server, the fullest one has 42 replicas, and the property
 # holds. Run the cell with half as many `points` each time, until a red banner appears.
 
-# %% name="shares-break" tags=["play"] catalogue="S12"
+# %% name="shares-break" tags=["play"] done=["violated('loads_are_even')"] catalogue="S12"
 points = 16  # for each server
 
 case = consistent_hashing.cases.CROWDED
@@ -442,6 +450,13 @@ print(consistent_hashing.shares.measure(place_keys, limit=33))
 # owner, so readers have to search for them. With 16 points, this happens to only 20 keys.
 #
 # </details>
+
+# %% [markdown] name="shares-in-short" tags=["explain"]
+# ### In short
+#
+# With one point per server, the shares on a ring are very uneven. Virtual nodes make even shares more likely, at the
+# cost of a larger table of points. Bounded loads guarantee a limit for each server, but some keys are then not stored
+# on their owner, so readers have to search for them.
 
 # %% [markdown] name="placement-reading" tags=["reading"]
 # ### Reading
