@@ -47,7 +47,7 @@ Lab(paxos.cases.stage(5), seed=case.seed, schedule=case.schedule, until=case.unt
 # Here is the same run with proposers that pick the most frequently reported value. Press play and find the moment when
 # a second value is chosen. Which acceptor has accepted both values?
 
-# %% name="paxos-commonest-broken" tags=["play"] fold=true
+# %% name="paxos-commonest-broken" tags=["play"] done=["violated('agreement')"] fold=true targets=["*Play*"]
 case = paxos.cases.COMMONEST
 Lab(paxos.cases.stage(5, proposer=paxos.variants.CommonestValueProposer), seed=case.seed, schedule=case.schedule,
     until=case.until, start=222, title="p1 counts reports")
@@ -396,12 +396,13 @@ dslab.verify("paxos-acceptor", MyAcceptor, dslab.paxos.steps.accepting, like=dsl
 # ### Your acceptors at work
 #
 # These three acceptors run your class. a2 promises 1.p2, crashes and restarts, and then a late `Accept` arrives with
-# the lower ballot 1.p1. Press play and watch a2 refuse it.
+# the lower ballot 1.p1.
 #
-# Now change your class to use `durable = {}`, run its cell and this lab again, and compare the results. Undo the change
-# afterwards.
+# 1. Press play and watch a2 refuse the `Accept`.
+# 2. Change your class to use `durable = {}`, run its cell and this lab again, and press play. What changes? Undo the
+#    change afterwards.
 
-# %% name="acceptor-own" tags=["play"] fold=true
+# %% name="acceptor-own" tags=["play"] done=["delivered('Accept', 'p1', 'a2') and a2.accepted_value == none", "violated('agreement')"] fold=true targets=["*Play*", ""]
 case = paxos.cases.RESTARTED_ACCEPTOR
 Lab(paxos.cases.stage(acceptor=MyAcceptor), seed=case.seed, schedule=case.schedule, until=case.until, start=95,
     title="Your acceptors")
@@ -420,6 +421,13 @@ Lab(paxos.cases.stage(acceptor=MyAcceptor), seed=case.seed, schedule=case.schedu
 # different values, no value can ever win a majority.
 #
 # </details>
+
+# %% [markdown] name="acceptor-in-short" tags=["explain"]
+# ### In short
+#
+# An acceptor refuses ballots below its promise, and reports its last accepted proposal so that a proposer can adopt the
+# value with the highest ballot. It saves both the promise and the proposal to disk before it replies. If it forgets
+# either of them in a crash, two different values can be chosen.
 
 # %% [markdown] name="acceptor-reading" tags=["reading"]
 # ### Reading
@@ -468,13 +476,13 @@ Lab(paxos.cases.stage(), seed=case.seed, schedule=case.schedule, until=case.unti
 show_source(paxos.variants.HastyAcceptor)
 
 # %% [markdown] name="hasty-lab-task" tags=["play"]
-# The next lab has three such acceptors. p1 starts at 10 ms, p2 starts at 50 ms, and every message takes 10 ms. Press
-# play. The mistake does no harm in this run, because p2 learns of v and proposes it again.
+# The next lab has three such acceptors. p1 starts at 10 ms, p2 starts at 50 ms, and every message takes 10 ms. The
+# mistake does no harm in this run. Press play and watch p2 learn of v and propose it again.
 #
-# To try out your ideas, drag arrows or choose *Delay…* or *Earlier…* from their menus. *Script* in the *Menu* lists
-# your actions, along with the two that start the proposers.
+# To try out your ideas for the exercise below, drag arrows or choose *Delay…* or *Earlier…* from their menus. *Script*
+# in the *Menu* lists your actions, along with the two that start the proposers.
 
-# %% name="paxos-break-it-lab" tags=["play"] fold=true
+# %% name="paxos-break-it-lab" tags=["play"] done=["sent('Accept', 'p2') and p2.value == 'v'", ""] fold=true targets=["*Play*", ""]
 Lab(paxos.cases.stage(acceptor=paxos.variants.HastyAcceptor), seed=1, schedule=paxos.cases.TWO_BALLOTS, until=200,
     title="Break it")
 
@@ -608,6 +616,13 @@ print(flexible.worst_run(promises=4, accepts=2))
 #
 # </details>
 
+# %% [markdown] name="hasty-in-short" tags=["explain"]
+# ### In short
+#
+# A proposer relies on its promises to rule out all lower ballots, so an acceptor that breaks a promise can let a second
+# value be chosen. The quorums need not be majorities. Paxos stays safe as long as every phase 1 quorum has an acceptor
+# in common with every phase 2 quorum.
+
 # %% [markdown] name="hasty-reading" tags=["reading"]
 # ### Reading
 #
@@ -639,10 +654,10 @@ from dslab.protocols.multi_paxos.variants import LeavesHoles, OutOfOrder
 # value, so one server can collect promises for all future slots at once and become the leader. Until a higher ballot
 # appears, each command then needs only phase 2. This protocol is called *Multi-Paxos*.
 #
-# Below, all three servers are acceptors, and n1 also becomes the leader. A client then sends x=1. Press play and see
-# which messages n1 needs before the command arrives and which it needs afterwards.
+# Below, all three servers are acceptors, and n1 also becomes the leader. A client then sends x=1. Press play and wait
+# for the client's reply. Which messages does n1 need before the command arrives, and which afterwards?
 
-# %% name="multi-paxos-calm" tags=["play"] fold=true
+# %% name="multi-paxos-calm" tags=["play"] done=["answered('x=1')"] fold=true targets=["*Play*"]
 case = multi_paxos.cases.CALM
 Lab(multi_paxos.cluster(3), seed=case.seed, schedule=case.schedule, until=200, title="One command")
 
@@ -673,11 +688,13 @@ Lab(multi_paxos.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, u
 # would have reported it. And since this majority now refuses all lower ballots, no earlier attempt can still get a
 # command chosen.
 #
-# The `OutOfOrder` class omits the first rule, and `LeavesHoles` omits the second. Put `OutOfOrder` in place of
-# `multi_paxos.Server`, run the cell, and press play. Then do the same with `LeavesHoles`. Which one violates safety,
-# and which one violates liveness?
+# The `OutOfOrder` class omits the first rule, and `LeavesHoles` omits the second.
+#
+# 1. Set `server` to `OutOfOrder`, run the cell and press play.
+# 2. Set `server` to `LeavesHoles`, run the cell and play until slot 4 is chosen. Which of the two classes violates
+#    safety, and which violates liveness?
 
-# %% name="multi-paxos-break" tags=["play"]
+# %% name="multi-paxos-break" tags=["play"] done=["violated('executed_in_order')", "any(slots['4'].chosen and len(executed) == 1)"]
 server = multi_paxos.Server
 
 case = multi_paxos.cases.HOLE
@@ -813,7 +830,7 @@ dslab.judge_generated("fill-the-gap", take_over, dslab.multi_paxos.gaps.SPECIFIC
 # Now every new leader uses your function. Five clients each send one command. n1's messages for slots 2 and 4 are lost,
 # and then n1 crashes. Run the cell and press play. In which slots do the two lost commands end up?
 
-# %% name="multi-paxos-own" tags=["play"] fold="Lab: Your new leader"
+# %% name="multi-paxos-own" tags=["play"] done=["answered('d=4')"] fold="Lab: Your new leader" targets=["*Play*"]
 show_finding(multi_paxos.gaps.at_work(yours_or("take_over", None)))
 
 # %% [markdown] name="multi-paxos-own-answer" tags=["play"]
@@ -822,6 +839,13 @@ show_finding(multi_paxos.gaps.at_work(yours_or("take_over", None)))
 # Your leader fills slots 2 and 4 with no-ops. The two clients retry, and their commands go into slots 6 and 7.
 #
 # </details>
+
+# %% [markdown] name="multi-paxos-in-short" tags=["explain"]
+# ### In short
+#
+# A Multi-Paxos leader runs phase 1 once for all future slots, so each command needs only phase 2. Servers must execute
+# the slots in order to stay identical, which means that a single gap blocks every later command. A new leader therefore
+# keeps each command that may have been chosen in its slot, and fills the remaining gaps with no-ops.
 
 # %% [markdown] name="multi-paxos-reading" tags=["reading"]
 # ### Reading
@@ -865,10 +889,11 @@ for ballots in (1, 2, 3):
     print(found.summary)
 
 # %% [markdown] name="flp-search-lab-task" tags=["play"]
-# Each additional ballot takes four more actions, and the pattern can continue forever. Play the last run and watch what
-# arrives just before each `Accept`.
+# Each additional ballot takes four more actions, and the pattern can continue forever. The next lab shows the last run.
+# Press play and watch a1 refuse all three `Accept` messages, because each arrives after a `Prepare` with a higher
+# ballot.
 
-# %% name="flp-search-lab" tags=["play"] fold="Lab: The last run of the search"
+# %% name="flp-search-lab" tags=["play"] done=["delivered('Accept', 'p2') then delivered('Accept', 'p1')"] fold="Lab: The last run of the search" targets=["*Play*"]
 show_counterexample(found)
 
 # %% [markdown] name="flp-safety-task" tags=["play"]
@@ -912,14 +937,15 @@ for wait in [(35, 35), (35, 50), (35, 70), (50, 50)]:
 #    and if it receives none, it tosses a coin.
 #
 # If at most two servers crash and no message is lost, the protocol decides with probability 1, however slow the
-# messages are. Sooner or later, the coin tosses lead all servers to prefer the same value.
+# messages are. Sooner or later, the coin tosses lead all servers to prefer the same value. In the lab, a server's
+# colour shows which value it prefers.
 #
-# 1. Press play.
+# 1. Press play and watch the servers toss their coins, until one of them decides.
 # 2. Press *Start over* and *Crash* n1. Click n2 and choose *Crash together with n1*. Who decides?
 # 3. Click n3 and choose *Crash together with n2*. Who decides now?
 
 # %% name="flp-ben-or" tags=["play"] done=["any(decided != none)", "n1.status == 'crashed' and n2.status == 'crashed' then count(decided != none) == 3", "had('crash', 'n1') and had('crash', 'n2') and had('crash', 'n3') and all(decided == none) then end"] fold=true targets=["*Play*", "*Start over*; n1; n2", "n3"]
-Lab(ben_or.cluster(5, clients=0), seed=2, until=500, beside="decided", title="Toss a coin")
+Lab(ben_or.cluster(5, clients=0), seed=3, until=500, beside="decided", title="Toss a coin")
 
 # %% [markdown] name="flp-ben-or-answer" tags=["play"]
 # <details><summary>Answer</summary>
@@ -1003,8 +1029,9 @@ dslab.judge_search("keep-them-undecided", delays, dslab.paxos.undecided.attempts
 # %% [markdown] name="flp-own-task" tags=["play"]
 # ### Your network at work
 #
-# Run the cell, press play, and follow one `Accept`. Then set `chance` to 200, which lengthens each wait by a random
-# amount of up to 200 ms.
+# 1. Run the cell, press play, and follow the first `Accept` until an acceptor refuses it.
+# 2. Set `chance` to 200, which lengthens each wait by a random amount of up to 200 ms. Run the cell again and press
+#    play.
 #
 # <details><summary>Do your delays still keep Paxos from choosing?</summary>
 #
@@ -1013,8 +1040,15 @@ dslab.judge_search("keep-them-undecided", delays, dslab.paxos.undecided.attempts
 #
 # </details>
 
-# %% name="flp-own" tags=["play"]
+# %% name="flp-own" tags=["play"] done=["delivered('Accept') and not any(accepted_value != none)", ""] targets=["*Play*", ""]
 show_finding(paxos.undecided.at_work(yours_or("delays", None), wait=100, chance=0))
+
+# %% [markdown] name="flp-in-short" tags=["explain"]
+# ### In short
+#
+# Delays alone can keep Paxos from ever choosing a value, but they can't make it choose two. Random waits usually end a
+# duel between proposers, provided that messages are fast enough. Ben-Or's protocol tosses coins instead, and it decides
+# with probability 1 however slow the messages are, as long as they all arrive and a majority keeps running.
 
 # %% [markdown] name="flp-reading" tags=["reading"]
 # ### Reading
