@@ -54,9 +54,9 @@ Lab(joining.with_old_fingers(), schedule=joining.three_join(lookup_at=5_900), un
 # ### Get a wrong answer
 #
 # This is the same ring. Change `lookup_at` so that the lookup returns the wrong owner even though n4 has already
-# joined.
+# joined. Run the cell again and press play.
 
-# %% name="fingers-break" tags=["play"] catalogue="S14"
+# %% name="fingers-break" tags=["play"] done=["answered('#25' where result != 'n4') and time > 400"] catalogue="S14"
 lookup_at = 3_000  # ms; choose a time after 400
 
 Lab(joining.with_old_fingers(), schedule=joining.three_join(lookup_at), until=lookup_at + 300, start=lookup_at - 10,
@@ -168,12 +168,21 @@ dslab.verify("chord-closest", closest_preceding_node, dslab.chord.steps.routing,
 # ### Your lookups
 #
 # These sixteen servers use your function. n1, at position 2, looks up the owner of 62, which would take 14 hops going
-# from successor to successor. Press play and count your lookup's hops in the *Lookup* tab.
+# from successor to successor. At each hop, the ring shows the fingers of the server that chooses the next one.
+#
+# Press play and count your lookup's hops.
 
-# %% name="fingers-own" tags=["play"] fold=true
+# %% name="fingers-own" tags=["play"] done=["answered('#62')"] fold=true targets=["*Play*"]
 lookup = [{"at": 60, "do": "request", "command": "#62", "to": "n1"}]
 Lab(chord.steps.routing(closest_preceding_node, 16), schedule=lookup, until=400, start=58, tab="Lookup",
     title="Your lookups")
+
+# %% [markdown] name="fingers-in-short" tags=["explain"]
+# ### In short
+#
+# With correct fingers, each hop at least halves the distance to the key's predecessor, so a lookup needs few hops even
+# in a large ring. Out-of-date fingers only make a lookup longer. An out-of-date successor, however, can make it return
+# the wrong owner.
 
 # %% [markdown] name="chord-reading" tags=["reading"]
 # ### Reading
@@ -229,10 +238,13 @@ Lab(chord.steps.stabilized(6, latency=10), schedule=join, until=1_500, start=290
 # responding, the next name takes its place (R8). Each server also pings its predecessor regularly and forgets it if it
 # does not respond (R13).
 #
-# In the next ring, n2, n3 and n4 have not joined yet. Click n2, n3 or n4 and choose *Join*. Then let another server
-# *Leave*, and *Crash* a third. Which of these changes do the neighbours notice first?
+# In the next ring, n2, n3 and n4 have not joined yet.
+#
+# 1. Click the spare server n3, choose *Join*, and wait until the ring is whole again.
+# 2. Click n6, choose *Leave*, and wait again.
+# 3. Click n8, choose *Crash*, and wait once more. Which of the three changes did the neighbours notice soonest?
 
-# %% name="chord-churn-play" tags=["play"] fold=true
+# %% name="chord-churn-play" tags=["play"] done=["did('join', 'n3') then n3.status == 'up' and rings() == 1", "did('leave', 'n6') then n6.status != 'up' and rings() == 1", "did('crash', 'n8') then n8.status == 'crashed' and rings() == 1"] fold=true targets=["n3", "n6", "n8"]
 Lab(chord.steps.stabilized(8), seed=4, start=200, tab="Put and get", title="Coming and going")
 
 # %% [markdown] name="churn-break-task" tags=["play"]
@@ -246,9 +258,11 @@ Lab(chord.steps.stabilized(8), seed=4, start=200, tab="Put and get", title="Comi
 # ### Make two rings
 #
 # Below, a network partition separates n1 and n2 from n4 and n5. It heals after `cut_for` ms, and no server crashes.
-# Increase `cut_for` until the ring no longer recovers. The lab reports this after six seconds.
+#
+# Increase `cut_for` so that the ring no longer recovers. Run the cell again and press play. The lab reports a broken
+# ring after six seconds.
 
-# %% name="churn-break" tags=["play"]
+# %% name="churn-break" tags=["play"] done=["violated('ring_mends')"]
 cut_for = 200  # ms
 
 Lab(chord.steps.stabilized(5, absent=("n3",), clients=0), schedule=joining.cut_in_two(cut_for), until=7_000,
@@ -411,9 +425,16 @@ dslab.verify("chord-stabilize", Mending, dslab.chord.steps.stabilizing, like=dsl
 # These servers run your class. n2, n3 and n4 join at the same moment, all between n1 and n5. Press play and watch the
 # new servers find their places in the ring, even though no server sees all of it.
 
-# %% name="churn-own" tags=["play"] fold=true
+# %% name="churn-own" tags=["play"] done=["count(status == 'up') == 8 and rings() == 1"] fold=true targets=["*Play*"]
 joins = [{"at": 300, "do": "join", "node": name, "to": "n6"} for name in ("n2", "n3", "n4")]
 Lab(chord.steps.stabilizing(Mending, 8), schedule=joins, until=5_000, start=290, title="Your ring")
+
+# %% [markdown] name="churn-in-short" tags=["explain"]
+# ### In short
+#
+# Each server regularly asks its successor about its neighbours and then notifies it, which is enough to fit new servers
+# into the ring. A successor list lets the ring close over a crashed server, although only after a timeout. Because
+# stabilization involves only neighbours, it can't merge two rings that have formed during a long network partition.
 
 # %% [markdown] name="churn-reading" tags=["reading"]
 # ### Reading
@@ -473,16 +494,15 @@ print("With the three precautions:", can_mend(chord.Server, states=20_000))
 # ### Remove one precaution
 #
 # In the next run, n2 again joins between n1 and n3, but this time it is n3 that crashes. With all three precautions in
-# place, n1 and n2 form a ring. Each of these classes omits one precaution:
+# place, n1 and n2 form a ring. The three classes below omit the first, second and third precaution, respectively. If a
+# ring is still broken after six seconds, the lab reports that "The ring mends" is violated.
 #
-# 1. `chord.variants.DeadPredecessor`
-# 2. `chord.variants.AdoptsUnseen`
-# 3. `chord.variants.JoinsWithOne`
-#
-# Set `rules` to each of the three classes in turn. With which ones does the ring stay broken? Play each run to the end
-# and look at "The ring mends" under *Properties* in the *Menu*.
+# 1. Set `rules` to `chord.variants.DeadPredecessor`, run the cell and press play.
+# 2. Set `rules` to `chord.variants.AdoptsUnseen`, run the cell and press play.
+# 3. Set `rules` to `chord.variants.JoinsWithOne`, run the cell and press play. With which of the three classes does the
+#    ring stay broken?
 
-# %% name="mends-break" tags=["play"]
+# %% name="mends-break" tags=["play"] done=["violated('ring_mends') and n1.predecessor == 'n3'", "", "violated('ring_mends') and n1.predecessor != 'n3'"]
 rules = chord.Server
 
 case = chord.cases.LOSES_ITS_ONLY_ONE
@@ -672,8 +692,15 @@ dslab.judge_runs("find-the-missing-check", Checking, dslab.chord.checking, seeds
 # These servers take the other two precautions and run your check. As in the first lab, n2 joins and then crashes. Press
 # play and watch n3 forget n2 and accept n1.
 
-# %% name="chord-repairs-source" tags=["play"] fold=true
+# %% name="chord-repairs-source" tags=["play"] done=["had('crash', 'n2') and n3.predecessor == 'n1'"] fold=true targets=["*Play*"]
 Lab(chord.cases.three(Checking), schedule=chord.cases.GONE_BETWEEN.schedule, until=4_000, start=255, title="Your check")
+
+# %% [markdown] name="mends-in-short" tags=["explain"]
+# ### In short
+#
+# Under the rules of 2001, a single crash can break a ring of three servers forever. Our servers therefore check their
+# predecessor, adopt a new successor only after it has replied, and join only with a whole successor list. With a long
+# list, a server is unlikely to lose all its successors, even if half of the servers crash at random.
 
 # %% [markdown] name="mends-reading" tags=["reading"]
 # ### Reading
@@ -756,10 +783,13 @@ show_source(kademlia.Server.seen)
 # own buckets, which the lookup queries next. The lookup ends once the k nearest servers it has heard of have all
 # replied.
 #
-# Below, k is 4, and n1 looks for the server nearest to 200. Press play and watch the queries. Then press *Start over*,
-# click n16, and choose *Crash*. Does the lookup stop while it waits for n16?
+# Below, k is 4, and n1 looks for the server nearest to 200. During the lookup, a table lists the nearest servers that
+# n1 has heard of, along with their distances to the key.
+#
+# 1. Press play and watch the queries until c1 gets its reply.
+# 2. Press *Start over*, click n16, and choose *Crash*. Does the lookup stop while it waits for n16?
 
-# %% name="kademlia-play" tags=["play"] fold=true
+# %% name="kademlia-play" tags=["play"] done=["answered('#200')", "did('crash', 'n16') then answered('#200' where result == 'n15')"] fold=true targets=["*Play*", "*Start over*; n16"]
 lookup = [{"at": 50, "do": "request", "command": "#200", "to": "n1"}]
 Lab(kademlia.cluster(16, bits=8), seed=3, schedule=lookup, until=800, start=45, title="Sixteen servers")
 
@@ -776,10 +806,10 @@ Lab(kademlia.cluster(16, bits=8), seed=3, schedule=lookup, until=800, start=45, 
 # Here again are the six servers from the first lab: n1 to n6 are at 1, 4, 7, 10, 12 and 15. This time k is 2, so each
 # key is stored on the two nearest servers. A client writes the key `map`, whose position is 9.
 #
-# Then two servers crash, and the client reads the key through n1. Change which two crash so that the client gets
-# `None`.
+# Then two servers crash, and the client reads the key through n1. Change the two names in `crashes` so that the client
+# gets `None`. Run the cell again and press play.
 
-# %% name="kademlia-break" tags=["play"] catalogue="S13"
+# %% name="kademlia-break" tags=["play"] done=["answered('map' where result == none)"] catalogue="S13"
 crashes = ["n3", "n4"]
 
 six = kademlia.cluster(6, bits=4, positions=(1, 4, 7, 10, 12, 15), k=2, latency=10)
@@ -897,11 +927,18 @@ dslab.judge_generated("nearest-nodes", nearest_to_ask, dslab.kademlia.asking.SPE
 #
 # These sixteen servers use your function, and n16 has crashed. Press play and watch your lookup for 200 find n15.
 
-# %% name="kademlia-own" tags=["play"] fold=true
+# %% name="kademlia-own" tags=["play"] done=["answered('#200' where result == 'n15')"] fold=true targets=["*Play*"]
 lab = Lab(kademlia.asking.led_by(nearest_to_ask, 16, bits=8), seed=3, until=800, start=45, title="Your lookup")
 lab.crash("n16", at=40)
 lab.request("#200", to="n1", at=50)
 lab
+
+# %% [markdown] name="kademlia-in-short" tags=["explain"]
+# ### In short
+#
+# Kademlia stores each key on the k servers that are nearest to it by XOR distance. Servers fill their buckets from the
+# messages they receive, and prefer old entries because those are the most likely to stay. A lookup queries up to three
+# servers at once, so it can continue while it waits for one that has crashed.
 
 # %% [markdown] name="kademlia-reading" tags=["reading"]
 # ### Reading
