@@ -91,9 +91,11 @@ def test_an_order_that_ends_in_a_colon_is_noticed(page, tasks):
     assert lost_to_a_colon(page, [planted]) == {plain.cell.name: ["Make c2 read the old value."]}
 
 
-def test_each_condition_has_its_step(page, tasks):
+def test_a_judged_task_has_one_step_for_each_condition(page, tasks):
+    """A stray step would move each later tick to the wrong words."""
+    tasks = [task for task in tasks if task.conditions]
     compared = zip(tasks, steps_of(page, tasks), strict=True)
-    assert {task.cell.name: steps for task, steps in compared if len(steps) < len(task.conditions)} == {}
+    assert {task.cell.name: steps for task, steps in compared if len(steps) != len(task.conditions)} == {}
 
 
 def test_each_lab_asks_a_question_or_shows_a_step(page, tasks):

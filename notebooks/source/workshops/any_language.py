@@ -75,11 +75,11 @@ for line in sys.stdin:
 # In virtual time, sleeping advances the clock but computation does not. The servers' clocks differ by a few
 # milliseconds at most.
 #
-# 1. Press play and watch the *Standard error* tab.
-# 2. Go back to the start. Click n0 and choose *Crash*. Which client still gets replies?
+# 1. Press play and watch the *Standard error* tab until the run ends.
+# 2. Press *Start over*, click n0, and choose *Crash*. Which client still gets replies?
 # 3. Remove `, file=sys.stderr` from the program and run both cells again. What does the lab say?
 
-# %% name="programs-play" tags=["play"] fold=true
+# %% name="programs-play" tags=["play"] done=["end", "did('crash', 'n0') then wait 600", ""] fold=true targets=["*Play*", "*Start over*; n0", ""]
 Lab(cluster(echo, "echo", nodes=2, rate=10, seconds=1), until=1_200, title="Echo", tab="Standard error")
 
 # %% [markdown] name="programs-play-answer" tags=["play"]
@@ -240,11 +240,13 @@ dslab_lesson.judge_program("unique-ids", ids, [dslab_lesson.trials.random_ids(71
 # %% [markdown] name="programs-own-task" tags=["experiment"]
 # ### Your servers at work
 #
-# Run the cell when you have completed the exercise. Crash and restart your servers. Does the *Unique ids* property
-# hold? A red banner appears if it is violated.
+# The next lab needs your answer to the exercise. It opens after about a second, when your servers have already
+# given out some ids. A red banner appears if an id repeats.
+#
+# Click n1 and choose *Crash and restart*. Is the next id that it gives to c2 a new one?
 
-# %% name="programs-own" tags=["experiment", "skip-needs-answer"] fold=true
-Lab(cluster(ids, "unique-ids", rate=10, seconds=3), until=3_500, title="Your ids")
+# %% name="programs-own" tags=["experiment", "skip-needs-answer"] done=["did('restart', 'n1') then answered(where client == 'c2')"] fold=true targets=["n1"]
+Lab(cluster(ids, "unique-ids", rate=10, seconds=3), until=3_500, start=1_300, title="Your ids")
 
 # %% [markdown] name="programs-summary" tags=["reflect"]
 # ### In short
@@ -321,13 +323,13 @@ Lab(cluster(once, "broadcast", rate=0), schedule=questions.SHORT_SPLIT, until=2_
 # ### Break it
 #
 # Nothing fails in the next run. The clients are busy for one second, and ten seconds later each performs a final read.
+# The lab opens just as n1 tells the other servers about the first value, 0.
 #
 # 1. Press play and check that the final reads are complete.
-# 2. Go back to the first second, click one message between two servers, and choose *Drop*. What do the final reads show
-#    now?
+# 2. Press *Start over*, click the message from n1 to n2, and choose *Drop*. What do the final reads show now?
 
-# %% name="gossip-break" tags=["play"] fold=true
-Lab(cluster(once, "broadcast", rate=8, seconds=1), until=11_200, title="No faults yet")
+# %% name="gossip-break" tags=["play"] done=["reached('last_reads')", "did('drop' where type == 'Tell') then answered('last read') then wait 50"] fold=true targets=["*Play*", "*Start over*; n1>n2"]
+Lab(cluster(once, "broadcast", rate=8, seconds=1), until=11_200, start=167, title="No faults yet")
 
 # %% [markdown] name="gossip-break-answer" tags=["play"]
 # <details><summary>Is one lost message enough?</summary>
@@ -697,8 +699,12 @@ dslab_lesson.judge_program("broadcast-anyway", gossip, [
 # %% [markdown] name="gossip-own-task" tags=["experiment"]
 # ### Your servers at work
 #
-# Run the cell when you have completed the exercise. Split the network and heal it again. Then crash and restart a
-# server that has received some values. These actions require virtual time.
+# Run the cell when you have completed the exercise. The lab opens after one second, when the clients have broadcast
+# their first values. The following steps require virtual time.
+#
+# 1. Click n2 and choose *Cut off*. The clients keep broadcasting and reading. Which values is n2 missing?
+# 2. Press *Heal* and wait for the final reads. Are they complete?
+# 3. Press *Start over*, click n0, and choose *Crash and restart*. What does c1's final read at n0 show?
 #
 # <details><summary>Does the restarted server get its values back?</summary>
 #
@@ -708,8 +714,8 @@ dslab_lesson.judge_program("broadcast-anyway", gossip, [
 #
 # </details>
 
-# %% name="gossip-own" tags=["experiment", "skip-needs-answer"] fold=true
-Lab(cluster(gossip, "broadcast", rate=5, seconds=3), until=13_200, title="Your broadcast")
+# %% name="gossip-own" tags=["experiment", "skip-needs-answer"] done=["did('partition') and side('n2') == ['n2'] then wait 2000", "did('partition') then did('heal') then answered('last read') then wait 50", "did('restart', 'n0') then answered('last read' where client == 'c1')"] fold=true targets=["n2", "*Heal*", "*Start over*; n0"]
+Lab(cluster(gossip, "broadcast", rate=5, seconds=3), until=13_200, start=1_000, title="Your broadcast")
 
 # %% [markdown] name="gossip-summary" tags=["reflect"]
 # ### In short

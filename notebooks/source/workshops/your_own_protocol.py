@@ -175,7 +175,7 @@ Lab(system_with(Cache), schedule=schedule, until=1_100, predict=Prediction(**dsl
 # *bounds* you give it. Its lab opens just before a property is violated. Press play and follow the arrows. Which
 # message has overtaken another?
 
-# %% name="cache-search" tags=["play"]
+# %% name="cache-search" tags=["play"] done=["violated()"] targets=["*Play*"]
 found = explore(system_with(Cache), requests=[write(1), READ])
 show_counterexample(found)
 
