@@ -26,6 +26,7 @@ from tests.sections import shipped_sources
 from .course_labs import ASKS, NOT_SHOWN, SHOWS_A_RUN
 
 SHOWS_A_SEARCH = re.compile(r"^show_search\(", re.MULTILINE)  # a bug hunt, whose lab opens only after an edit
+COMMENT = re.compile(r"# .*")
 CLOSING_COLON = re.compile(r":(?=</p>)")
 READ_STEPS = """
   const read = ([html, predicts, conditions]) =>
@@ -54,11 +55,12 @@ def tasks_in(source: Source) -> Iterator[Task]:
     markdown = MarkdownIt().enable("table")
     text = ""
     for cell in source.cells:
+        code = COMMENT.sub("", cell.text)
         if cell.kind == "markdown":
             text = cell.text
         elif NOT_SHOWN & set(cell.tags) or "exercise" in cell.tags:
             text = ""  # a notebook does not look past an answer or a check
-        elif SHOWS_A_RUN.search(cell.text) or SHOWS_A_SEARCH.search(cell.text):
+        elif SHOWS_A_RUN.search(code) or SHOWS_A_SEARCH.search(code):
             yield Task(source, cell, markdown.render(text))
 
 

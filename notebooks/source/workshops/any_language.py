@@ -702,7 +702,7 @@ dslab_lesson.judge_program("broadcast-anyway", gossip, [
 # Run the cell when you have completed the exercise. The lab opens after one second, when the clients have broadcast
 # their first values. The following steps require virtual time.
 #
-# 1. Click n2 and choose *Cut off*. The clients keep broadcasting and reading. Which values is n2 missing?
+# 1. Click n2 and choose *Cut off*. The clients keep broadcasting. Which of their values cannot reach n2?
 # 2. Press *Heal* and wait for the final reads. Are they complete?
 # 3. Press *Start over*, click n0, and choose *Crash and restart*. What does c1's final read at n0 show?
 #

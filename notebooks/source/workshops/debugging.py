@@ -330,7 +330,7 @@ lab.debug(9)
 # 4. Type `c` to finish. Then remove the breakpoint and run the dispatcher's cell again, or the check will stop too.
 
 # %% name="stuck-breakpoint" tags=["experiment", "skip-needs-answer"]
-simulate(photos.cluster(Dispatcher, clients=1), schedule=[photos.upload(0, "c1", "cat")], until=100)
+simulate(photos.cluster(Dispatcher, clients=1), seed=1, schedule=[photos.upload(0, "c1", "cat")], until=100)
 print("The run has ended.")
 
 # %% [markdown] name="stuck-test-task" tags=["experiment"]
