@@ -24,8 +24,9 @@ export function createMergeView(ctx) {
     const said = mergeSentence(model);
     const figure = (words, picture) => h(doc, "figure", {}, h(doc, "figcaption", {}, words), picture);
     const judging = model.total > 0 && !store.asking;
+    const spreads = judging && model.spread?.n > 2;       // with two replicas, the curve would only repeat the table
     const body = h(doc, "div", { class: "ds-merge-body" }, judging && figure("A state includes the updates of those below it.", lattice(model)), table(model, frame),
-      judging && model.spread && figure(`Replicas that have seen update ${model.spread.count} from ${model.spread.by}:`, curve(model.spread)));
+      spreads && figure(`Replicas that have seen update ${model.spread.count} from ${model.spread.by}:`, curve(model.spread)));
     return [[body], [h(doc, said.wrong ? "b" : "span", { class: said.wrong ? "ds-wrong" : null }, markup(doc, said.text))]];
   }
 
