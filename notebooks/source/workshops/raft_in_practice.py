@@ -58,10 +58,12 @@ show_source(Truncating.append)
 #
 # Any such schedule earns 7 points, and one with at most three actions earns all 10. The shortest we know of has two.
 #
-# 1. Use *Request* in the lab to write a value at the leader, n1. Pause the run and add a fault: click a server or a
-#    message, or open the *Links* tab.
-# 2. Let the run play until a property is violated. For several actions at the same moment, press *Step* (to the right
-#    of play) first, so that the lab stays paused.
+# To add a fault, click a server or a message, or open the *Links* tab. For several actions at the same moment, press
+# *Step* (to the right of play) first, so that the lab stays paused.
+#
+# 1. Press *Request* and *Send* to write a value at the leader, n1. Watch the client get its reply.
+# 2. Press *Start over* and repeat step 1, but add faults until a property is violated. For example, you can click a
+#    server and choose *Crash* or *Restart*.
 # 3. Run `lab.schedule()` in a new cell and copy its list into `my_schedule`.
 #
 # <details><summary>When should the request arrive?</summary>
@@ -78,7 +80,7 @@ show_source(Truncating.append)
 #
 # </details>
 
-# %% name="raft-break-it-lab" tags=["play"]
+# %% name="raft-break-it-lab" tags=["play"] done=["did('request' where value != none) then answered()", "violated()", ""] targets=["*Request*", "*Start over*", ""]
 lab = Lab(raft.cluster(3, server=Truncating), seed=7, start=400, tabs=["Log", "Links"], title="Break it")
 lab
 
@@ -149,6 +151,13 @@ import dslab
 dslab.judge_schedule("raft-break-it", my_schedule, dslab.raft.cluster(3, server=dslab.raft.variants.Truncating),
                      dslab.raft.cluster(3), seed=7, par=3, minutes=20, allowed="crash-recovery")
 
+# %% [markdown] name="deleting-summary" tags=["reflect"]
+# ### In short
+#
+# Messages can overtake each other, so an `AppendEntries` may be older than the log that receives it. A follower must
+# therefore delete entries only at a conflict. Otherwise, it may delete a copy that the leader has already counted, and
+# a later leader may lack a committed entry.
+
 # %% [markdown] name="deleting-reading" tags=["reading"]
 # ### Reading
 #
@@ -193,7 +202,7 @@ Lab(raft.reads.cluster(3, server=raft.reads_variants.AnswersAtOnce, clients=2), 
 # The next servers follow this rule. n1 is cut off, and the others have elected n2 and committed x=2. Now c4 reads x
 # from n1. Press play. Which value does c4 get?
 
-# %% name="reads-predict-old" tags=["play"] fold=true
+# %% name="reads-predict-old" tags=["play"] done=["answered('x' where client == 'c4')"] fold=true targets=["*Play*"]
 case = raft.reads_cases.TWO_TRUTHS
 Lab(raft.reads.cluster(3, server=raft.reads_variants.LocalReads, clients=4), seed=case.seed,
     schedule=case.schedule, until=case.until, start=498, title="An old leader is asked")
@@ -230,10 +239,13 @@ show_source(raft.reads.Server.on_confirmed)
 # same rate. A time-limited right of this kind is called a *lease*.
 #
 # In the lab below, n1 holds a lease when it is cut off and paused for two seconds. The others write x=2, and then c3
-# reads x from n1. Play the run. Then set `clock_stops` to `True`, so that n1's clock stands still during the pause, and
-# try again.
+# reads x from n1.
+#
+# 1. Press play. Which value does c3 get?
+# 2. Set `clock_stops` to `True`, so that n1's clock stands still during the pause. Run the cell again and press play.
+#    Which value does c3 get now?
 
-# %% name="reads-lease" tags=["play"]
+# %% name="reads-lease" tags=["play"] done=["answered('x' where result == '2')", "answered('x' where result == '1')"] targets=["*Play*", ""]
 clock_stops = False  # this can happen when a virtual machine is suspended
 
 case = raft.reads_cases.STOPPED_CLOCK if clock_stops else raft.reads_cases.PAUSED_LEADER
@@ -326,7 +338,7 @@ dslab.judge_generated("confirm-the-leader", may_answer, dslab.raft.practice_spec
 # Here is the run with the old leader again, but now the servers use your function (or a ready-made one until you have
 # written it). Press play. Which server answers c4 now?
 
-# %% name="reads-play" tags=["play"] fold=true
+# %% name="reads-play" tags=["play"] done=["answered('x' where client == 'c4')"] fold=true targets=["*Play*"]
 rule = dslab.yours_or("may_answer", raft.practice.ready_may_answer)
 print(f"The servers use {rule.__name__}.")
 
@@ -340,6 +352,13 @@ Lab(raft.practice.reading(rule, 3, clients=4), seed=case.seed, schedule=case.sch
 # n1 can't reach a majority, so it never answers. After 300 ms, c4 tries n2 and gets the correct value, 2.
 #
 # </details>
+
+# %% [markdown] name="reads-summary" tags=["reflect"]
+# ### In short
+#
+# A leader's own store can be stale for two reasons: the leader may not yet know what is committed, or it may have been
+# replaced. It therefore first commits an entry from its own term, and has a majority confirm its leadership after each
+# read arrives. A lease saves that round of messages, but a faulty clock can then cause a stale read.
 
 # %% [markdown] name="reads-reading" tags=["reading"]
 # ### Reading
@@ -423,7 +442,7 @@ if not apart:
 #
 # Here is the same network partition again, now with joint consensus. Press play. Which side can commit entries now?
 
-# %% name="members-joint" tags=["play"] fold=true
+# %% name="members-joint" tags=["play"] done=["n1.commit_index >= 2"] fold=true targets=["*Play*"]
 case = raft.membership_cases.TWO_MAJORITIES
 Lab(raft.membership.cluster(5), seed=case.seed, schedule=case.schedule, until=case.until, start=125,
     title="Joint consensus in a network partition")
@@ -509,16 +528,27 @@ dslab.judge_generated("add-two-servers", may_decide, dslab.raft.practice_specifi
 # one.
 #
 # Without the network partition, the change succeeds. n1 first copies its log to the new servers so that they won't
-# delay later commits. Press play and find the change's two entries in the logs. When x=1 is committed, crash any two
-# servers and send another request. The remaining three can still commit it.
+# delay later commits.
+#
+# 1. Press play and watch the logs until c1 gets its reply. The change adds two entries, "old + new" and "new".
+# 2. Click any server and choose *Crash*. Do the same with a second server.
+# 3. Press *Request* and *Send* to write x=1. The remaining three servers can still commit it.
 
-# %% name="members-grows" tags=["play"] fold=true
+# %% name="members-grows" tags=["play"] done=["answered('members=n1 n2 n3 n4 n5')", "did('crash') and count(status == 'up') == 3", "count(status == 'up') == 3 then answered(where key != 'members' and value != none)"] fold=true targets=["*Play*", "", "*Request*"]
 rule = dslab.yours_or("may_decide", raft.practice.ready_may_decide)
 print(f"The servers use {rule.__name__}.")
 
 case = raft.membership_cases.GROWS
-Lab(raft.practice.changing(rule, 5), seed=case.seed, schedule=case.schedule, until=3_000, start=195,
-    tab="Log", title="Three servers become five")
+only_the_change = [action for action in case.schedule if action.get("command") != "x=1"]
+Lab(raft.practice.changing(rule, 5), seed=case.seed, schedule=only_the_change, until=3_000, start=195,
+    tab="Log", request="x=1", title="Three servers become five")
+
+# %% [markdown] name="members-summary" tags=["reflect"]
+# ### In short
+#
+# Servers learn of a new configuration at different times, so an old majority and a new one could each decide on their
+# own. The two always overlap if only one server is added or removed, but not if a server is replaced. Joint consensus
+# makes any change safe, because it passes through a configuration in which every decision needs both majorities.
 
 # %% [markdown] name="members-reading" tags=["reading"]
 # ### Reading
@@ -570,10 +600,12 @@ Lab(raft.snapshots.cluster(3, server=raft.snapshots_variants.TrimsAfterwards, cl
 # which records each client's last request and its result so that a retried request does not run twice.
 #
 # In this run, the reply to c1's x=1 is lost, and c2 then writes x=2. Later, n2 restarts from its snapshot and becomes
-# the [leader](#lab-leader), and c1 retries. Remove `"sessions"` from the list, run the cell and press play. What is x
-# on n2 at the end?
+# the [leader](#lab-leader), and c1 retries.
+#
+# 1. Press play. What is x on n2 when c1 gets its reply?
+# 2. Remove `"sessions"` from the list, run the cell again and press play. What is x on n2 and on n3 at the end?
 
-# %% name="snapshots-break" tags=["play"]
+# %% name="snapshots-break" tags=["play"] done=["answered('x=1') and n2.store.x == '2'", "n2.last_applied >= 5 and n3.last_applied >= 5 and n2.store.x != n3.store.x"] targets=["*Play*", ""]
 in_the_snapshot = ["store", "sessions"]
 
 case = raft.snapshots_cases.ASKED_TWICE
@@ -581,10 +613,11 @@ Lab(raft.snapshots.cluster(3, clients=4, captures=tuple(in_the_snapshot)), sched
     start=240, beside="store", tab="Log", title="What a snapshot must hold")
 
 # %% [markdown] name="snapshots-break-answer" tags=["play"]
-# <details><summary>Answer</summary>
+# <details><summary>Answers</summary>
 #
-# x is 1 on n2 but 2 on n3. Having forgotten that it ran c1's request, n2 runs it again. A snapshot must contain
-# everything that the deleted entries changed.
+# 1. x is still 2, because n2 recognises the retry and only returns the saved result.
+# 2. x is 1 on n2 but 2 on n3. Having forgotten that it ran c1's request, n2 runs it again, whereas n3 skips it. A
+#    snapshot must contain everything that the deleted entries changed.
 #
 # </details>
 
@@ -592,14 +625,16 @@ Lab(raft.snapshots.cluster(3, clients=4, captures=tuple(in_the_snapshot)), sched
 # ### A follower that was cut off
 #
 # A server that has been away causes two problems when it returns. If it was cut off, it has been starting one election
-# after another, so its [term](#lab-term) is high. Play the run and watch the leader, n1, when the network heals.
+# after another, so its [term](#lab-term) is high, and that term makes the leader step down.
 #
 # Many systems therefore have a server ask first: "Would you vote for me?" A server refuses if it has recently heard
 # from a leader or if its own log is more up to date (as in R5). The server that is asking increments its term only if a
-# majority says yes. This question is called a *pre-vote*. Set `ask_first` to `True`, run the cell again, and compare
-# the terms.
+# majority says yes. This question is called a *pre-vote*.
+#
+# 1. Press play and watch the leader, n1, after the network heals. Which server wins the next election?
+# 2. Set `ask_first` to `True`, run the cell again and press play. Which term is n3 in when it has caught up?
 
-# %% name="returns-play" tags=["play"]
+# %% name="returns-play" tags=["play"] done=["any(role == 'leader' and term > 1)", "n3.term == 1 and n3.commit_index >= 1"] targets=["*Play*", ""]
 ask_first = False
 
 case = raft.prevote_cases.RETURNS
@@ -785,7 +820,7 @@ dslab.verify("cut-the-log", Installing, dslab_installing,
 # These servers run your class, or a ready-made one until you have written it. n3 has missed four entries. Press play
 # and watch n3 install a snapshot and store y=1. Then a delayed copy of the snapshot arrives. Does n3 still have y=1?
 
-# %% name="snapshots-behind" tags=["play"] fold=true
+# %% name="snapshots-behind" tags=["play"] done=["answered('y=1') then delivered('InstallSnapshot', 'n1', 'n3')"] fold=true targets=["*Play*"]
 follower = dslab.yours_or("Installing", raft.practice.Installed)
 print("The servers use", "a ready class." if follower is raft.practice.Installed else "your class.")
 
@@ -800,6 +835,14 @@ Lab(raft.practice.installing(follower, 3, clients=4), schedule=case.schedule, un
 # could later elect a leader that lacks y=1.
 #
 # </details>
+
+# %% [markdown] name="snapshots-summary" tags=["reflect"]
+# ### In short
+#
+# A snapshot replaces the beginning of the log, so it must contain everything that those entries changed, and it must
+# still fit the log after a crash. A follower that needs deleted entries gets the leader's snapshot instead, but a late
+# snapshot must never undo what the follower has applied since. Pre-votes keep a server that was cut off from raising
+# its term and deposing the leader when it returns.
 
 # %% [markdown] name="snapshots-reading" tags=["reading"]
 # ### Reading
