@@ -39,8 +39,8 @@ def arguments_of(lab: Lab, us: int, verb: str, words: list[str]) -> dict[str, An
         case "partition", side:
             others = [server for server in lab.spec["servers"] if server not in (*side, "file")]  # it reaches all
             return {"groups": [others, side]}
-        case "request", [text, client, server]:
-            return {"command": text, "client": client, "to": server}
+        case "request", [*text, client, server]:
+            return {"command": " ".join(text), "client": client, "to": server}
     return {"node": words[0]} if words else {}
 
 

@@ -102,6 +102,9 @@ OVERWRITTEN = _case(
     question="n2 receives milk after it has written bread. How can it tell which of the two writes has seen the other?",
 )
 
+# The beginning of a run in which the reader makes the later requests.
+BOTH_HAVE_MILK = [_asks(10, "add milk", "n1"), _sends(40, "n1")]
+
 ADDED_AGAIN = _case(
     "added-again",
     "A client adds milk, removes it and adds it again.",

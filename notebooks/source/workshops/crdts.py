@@ -41,13 +41,13 @@ Lab(crdt.cases.stage(server=crdt.variants.SingleTotal), schedule=crdt.cases.TWO_
 # %% [markdown] name="merging-twice-task" tags=["play"]
 # ### Break it
 #
-# In our second attempt, a replica merges by adding the other's numbers to its own. Press play. n1 should reach 8, but
-# the network delivers n2's message twice, and n1 ends up with 13.
+# In our second attempt, a replica merges by adding the other's numbers to its own. Would this merge work on a perfect
+# network? The case `TWO_COUNT` has one: each replica sends its state once, and each message arrives once.
 #
-# Would this merge work on a perfect network? Replace `DELIVERED_TWICE` with `TWO_COUNT` and run the cell again. Now
-# each replica sends its state once, and each message arrives once.
+# 1. Press play. n1 should reach 8, but the network delivers n2's message twice, and n1 ends up with 13.
+# 2. Replace `DELIVERED_TWICE` with `TWO_COUNT`, run the cell again and press play. What does n1 show after its merge?
 
-# %% name="merging-predict-twice" tags=["play"]
+# %% name="merging-predict-twice" tags=["play"] done=["n1.value == 13", "n1.value == 11"] targets=["*Play*", ""]
 case = crdt.cases.DELIVERED_TWICE
 
 Lab(crdt.cases.stage(server=crdt.variants.AddsUp), schedule=case.schedule, until=200, start=55, beside="value",
@@ -66,10 +66,12 @@ Lab(crdt.cases.stage(server=crdt.variants.AddsUp), schedule=case.schedule, until
 # state records each door separately: "n1 has counted 3, and n2 has counted 5". Each replica changes only its own
 # number, and that number only grows.
 #
-# The next lab uses such a state, and again the message arrives twice. Press play and watch the lab's merge diagram. It
-# draws each state above the older states whose visitors it includes. Does the second copy change the diagram?
+# The next lab uses such a state, and again the message arrives twice. The diagram on its right draws each state above
+# the older states whose visitors it includes.
+#
+# Press play. Does the second copy change the diagram?
 
-# %% name="merging-play" tags=["play"] fold=true
+# %% name="merging-play" tags=["play"] done=["n1.value == 8 then wait 10"] fold=true targets=["*Play*"]
 Lab(crdt.cases.stage(crdt="g-counter"), schedule=crdt.cases.DELIVERED_TWICE.schedule, until=200, start=55,
     beside="value", tab="Merges", title="One number for each replica")
 
@@ -259,12 +261,22 @@ dslab.verify("crdt-counter", MyCounter, dslab.crdt.steps.counting, like=dslab.cr
 # %% [markdown] name="merging-own-task" tags=["play"]
 # ### Your counter on an unreliable network
 #
-# These replicas use your class and send their states about ten times a second. Press play and wait until the merge
-# diagram shows 8 for both. Then go back, click some messages, and choose *Drop* or *Twice*. Both should still reach 8.
+# These replicas use your class and send their states about ten times a second.
+#
+# 1. Press play and wait until both replicas show 8.
+# 2. Click the first arrow from n1 to n2 and choose *Drop* or *Twice*. Both replicas should still reach 8.
 
-# %% name="merging-own" tags=["play"] fold=true
+# %% name="merging-own" tags=["play"] done=["n1.value == 8 and n2.value == 8", "did('drop' where type == 'State') or did('duplicate' where type == 'State') then n1.value == 8 and n2.value == 8"] fold=true targets=["*Play*", "n1>n2"]
 Lab(crdt.steps.counting(MyCounter, 2, clients=2, latency=10), schedule=crdt.cases.TWO_COUNT.schedule, until=600,
-    tab="Merges", title="Your counter")
+    title="Your counter")
+
+# %% [markdown] name="merging-summary" tags=["reflect"]
+# ### In short
+#
+# A single total loses visitors if a merge keeps the larger one, and counts them twice if a merge adds. A counter
+# therefore keeps one number per replica, which only that replica increases. Because its merge is commutative,
+# associative and idempotent, replicas that have received the same updates show the same value, however the messages
+# were reordered or duplicated.
 
 # %% [markdown] name="merging-reading" tags=["reading"]
 # ### Reading
@@ -293,20 +305,17 @@ from dslab.protocols import crdt
 # The simplest merge keeps everything that is on either list. This is the *union* of two sets, and it obeys all three
 # merge laws.
 #
-# When the lab opens, both replicas have milk. Press *Request* and send `remove milk` to n1. Is the milk gone?
+# When the lab opens, both replicas have milk. Press *Request* and *Send* to remove the milk at n1. Does it stay away?
 
-# %% name="list-break" tags=["play"] fold=true
-lab = Lab(crdt.cluster(2, server=crdt.variants.TakesOut, latency=10), until=600, beside="value", request="remove milk",
-          title="The union")
-lab.request("add milk", to="n1", at=10)
-lab.seek(200)
-lab
+# %% name="list-break" tags=["play"] done=["did('request', 'remove milk') then count('milk' in value) == 1 then count('milk' in value) == 2"] fold=true targets=["*Request*"]
+Lab(crdt.cluster(2, server=crdt.variants.TakesOut, latency=10, gossip=(200, 200)), schedule=crdt.cases.BOTH_HAVE_MILK,
+    until=600, start=60, beside="value", request="remove milk", title="The union")
 
 # %% [markdown] name="merging-set-task" tags=["predict"]
 # <details><summary>Answer</summary>
 #
-# Only for a moment: n2 still has milk, so the next merge brings it back. Deleted items reappeared in Amazon's shopping
-# carts for the same reason.
+# No. n2 still has milk, so n1's next merge brings it back. Deleted items reappeared in Amazon's shopping carts for the
+# same reason.
 #
 # </details>
 #
@@ -343,7 +352,7 @@ Lab(crdt.cases.stage(crdt="2p-set"), schedule=crdt.cases.ADDED_AGAIN.schedule, u
 # In the lab, both replicas start with milk. n2 adds milk again, while n1 adds bread and then removes milk. The removal
 # is the last of these changes. Press play and see whether the removal wins.
 
-# %% name="merging-predict-or-set" tags=["play"] fold=true
+# %% name="merging-predict-or-set" tags=["play"] done=["answered('remove milk') then 'bread' in n2.value and n1.value == n2.value"] fold=true targets=["*Play*"]
 Lab(crdt.cases.stage(crdt="or-set"), schedule=crdt.cases.ADD_AND_REMOVE.schedule, until=490, start=195,
     beside="value", title="Add and remove at once")
 
@@ -561,17 +570,20 @@ dslab.verify("or-set", MySet, dslab.crdt.steps.sets, like=dslab.crdt.steps.or_se
 # %% [markdown] name="list-own-task" tags=["play"]
 # ### Your list goes shopping
 #
-# These two phones use your class. When the lab opens, both have milk, and a network partition separates them. Use
-# *Request* to send `remove milk` to n1 and `add eggs` to n2. When both phones have replied, press *Heal*. In the merge
-# diagram, both lists should end up with only eggs.
+# These two phones use your class. When the lab opens, both have milk, and a network partition separates them. Your
+# friend has just added eggs at n2.
+#
+# 1. Press *Request* and *Send* to remove the milk at n1.
+# 2. Press *Heal*. Both lists should end up with only eggs.
 
-# %% name="list-own" tags=["play"] fold=true
-lab = Lab(crdt.steps.sets(MySet, 2, latency=10), until=1_000, tab="Merges", request="remove milk",
-          title="Your shopping list")
-lab.request("add milk", to="n1", at=10)
-lab.partition([["n1"], ["n2"]], at=200)
-lab.seek(210)
-lab
+# %% name="list-own" tags=["play"] done=["answered('remove milk')", "did('heal') then n1.value == ['eggs'] and n2.value == ['eggs']"] fold=true targets=["*Request*", "*Heal*"]
+apart = [
+    *crdt.cases.BOTH_HAVE_MILK,
+    {"at": 55, "do": "partition", "groups": [["n1"], ["n2"]]},
+    {"at": 60, "do": "request", "command": "add eggs", "to": "n2", "client": "c2"},
+]
+Lab(crdt.steps.sets(MySet, 2, clients=2, latency=10, gossip=(200, 200)), schedule=apart, until=1_000, start=90,
+    request="remove milk", title="Your shopping list")
 
 # %% [markdown] name="list-own-answer" tags=["play"]
 # The removed tags accumulate, even when the list is empty. When may your replica forget one?
@@ -582,6 +594,13 @@ lab
 # could bring the element back. You can try this in the [Repairing replicas](repair.ipynb#deleted) workshop.
 #
 # </details>
+
+# %% [markdown] name="list-summary" tags=["reflect"]
+# ### In short
+#
+# A replica must remember its removals, because a merge would otherwise bring the removed elements back. An OR-set gives
+# each addition a unique tag, and a removal applies only to the tags that its replica has seen. An element can therefore
+# be added again, and an addition wins over a concurrent removal.
 
 # %% [markdown] name="list-reading" tags=["reading"]
 # ### Reading
@@ -630,9 +649,9 @@ Lab(crdt.cases.stage(server=crdt.variants.Sells), schedule=crdt.cases.BOTH_SELL.
 # Below, n1 has received the bicycle and transferred the right to n2, but its message to n2 is still in transit.
 #
 # 1. Press play. Both replicas receive an order. Which customer gets the bicycle?
-# 2. Now break it. Go back to 75 ms, click the message, and choose *Drop*. Which customer gets the bicycle this time?
+# 2. Press *Start over*, click the message from n1 to n2, and choose *Drop*. Which customer gets the bicycle this time?
 
-# %% name="merging-rights-play" tags=["play"] done=["answered('read') and not had('drop')", "did('drop' where type == 'State' and at < 100) then answered('read')"] fold=true targets=["*Play*", ""]
+# %% name="merging-rights-play" tags=["play"] done=["answered('dec 1' where client == 'c2') and not had('drop')", "did('drop' where type == 'State' and at < 100) then answered('dec 1' where client == 'c2')"] fold=true targets=["*Play*", "*Start over*; n1>n2"]
 Lab(crdt.cases.stage(crdt="bounded-counter"), schedule=crdt.cases.RIGHT_GIVEN.schedule, until=400, start=75,
     beside="value", title="The right to sell")
 
@@ -651,14 +670,18 @@ Lab(crdt.cases.stage(crdt="bounded-counter"), schedule=crdt.cases.RIGHT_GIVEN.sc
 # So far, each message has carried the entire state, which is too much for a shop with a million products. Instead, a
 # replica can send only the change, such as "add 3". Such a change is called an *operation*.
 #
-# The next two labs send operations and apply them as soon as they arrive. In the first, a message arrives twice; in the
-# second, one link is slow. Play each lab and find the replica that ends up with the wrong value.
+# The next two labs send operations and apply them as soon as they arrive. In the first, a message arrives twice. Press
+# play. Which replica ends up with the wrong value?
 
-# %% name="merging-predict-operation" tags=["play"] fold=true
+# %% name="merging-predict-operation" tags=["play"] done=["violated()"] fold=true targets=["*Play*"]
 Lab(crdt.cases.stage(server=crdt.variants.RunsAgain), schedule=crdt.cases.COUNTED_TWICE.schedule, until=200,
     beside="value", title="The same operation again")
 
-# %% name="merging-predict-early" tags=["play"] fold=true
+# %% [markdown] name="merging-early-task" tags=["play"]
+# In the second lab, n1 adds milk and n2 removes it, but the link from n1 to n3 is slow. Press play. Which replica ends
+# up with the wrong list?
+
+# %% name="merging-predict-early" tags=["play"] done=["violated()"] fold=true targets=["*Play*"]
 Lab(crdt.cases.stage(3, server=crdt.variants.RunsAtOnce), schedule=crdt.cases.REMOVED_BEFORE_ADDED.schedule,
     until=300, beside="value", title="Removed before it was added")
 
@@ -676,8 +699,8 @@ Lab(crdt.cases.stage(3, server=crdt.variants.RunsAtOnce), schedule=crdt.cases.RE
 # - Each operation must be applied exactly once at every replica. The sender numbers its operations so that a receiver
 #   can ignore duplicates and ask for any that are missing.
 # - In a set, a removal must wait for the corresponding addition. The usual rule, called *causal delivery*, makes each
-#   operation wait for all those that happened before it. In [the lesson on causal broadcast](clocks.ipynb), you hold
-#   each message back until all its causes have been delivered.
+#   operation wait for all those that happened before it. *Causal broadcast* achieves this by holding each message back
+#   until all its causes have been delivered.
 #
 # Concurrent operations can still be applied in different orders at different replicas, so the data type must ensure
 # that both orders produce the same result. The next part shows how hard that is for text, but first you will finish the
@@ -770,6 +793,13 @@ orders = ["n1", "n2", "n2", "n1", "n2", "n1", "n1"]
 
 print(crdt.stock_steps.busy_day(my_share, orders))
 
+# %% [markdown] name="stock-summary" tags=["reflect"]
+# ### In short
+#
+# A correct merge does not preserve an invariant such as "the stock never falls below zero". A bounded counter preserves
+# it by dividing the rights in advance, but may turn a customer away while another replica still has stock. Replicas
+# that send operations instead of states must apply each one exactly once, and a set also needs causal delivery.
+
 # %% [markdown] name="stock-reading" tags=["reading"]
 # ### Reading
 #
@@ -788,10 +818,10 @@ print(crdt.stock_steps.busy_day(my_share, orders))
 # In this part you will compare two editors and finish the better one.
 
 # %% name="text-setup"
-from dslab import Lab, Prediction, Row
+from dslab import Lab, Prediction, Row  # noqa: F401 (for cells of your own)
 from dslab.protocols import crdt
 from dslab.protocols.crdt import text_steps
-from dslab.protocols.crdt.shared_text import ByPosition, ByTag, at_once, editors, offline
+from dslab.protocols.crdt.shared_text import ByPosition, ByTag, at_once, editors, offline  # noqa: F401 (a step uses ByTag)
 
 # %% [markdown] name="text-predict-task" tags=["predict"]
 # ### Send the position
@@ -840,20 +870,19 @@ Lab(editors(ByPosition), schedule=at_once(["insert 1 h"], ["insert 3 s"]), until
 # ### Two editors, the same edits
 #
 # Now Ana puts an s in front of "cat", while Ben replaces the t with an r. Together, these edits should produce "scar".
-# The first lab sends positions, and the second sends tags. Play both labs and compare the final texts.
 #
-# Then try to break the second editor. Change the lists `ana` and `ben` and run the cell again.
-#
-# 1. Can you make the two laptops that use tags end up with different texts?
-# 2. Can you make them agree on a word that neither Ana nor Ben wanted?
+# 1. Press play to try the editor that sends positions. Which text does each laptop end up with?
+# 2. Replace `ByPosition` with `ByTag`, run the cell again and press play. Which texts do they end up with now?
+# 3. Change the lists `ana` and `ben` and run the cell again. Can you make laptops that use tags end up with different
+#    texts?
+# 4. Change the lists again. Can you make the laptops agree on a word that neither Ana nor Ben wanted?
 
-# %% name="text-compare" tags=["play"]
+# %% name="text-compare" tags=["play"] done=["violated()", "n1.value == 'scar' and n2.value == 'scar'", "", ""] targets=["*Play*", "", "", ""]
 ana = ["insert 0 s"]
 ben = ["delete 2", "insert 2 r"]
 
 edits = at_once(ana, ben)
-Row(Lab(editors(ByPosition), schedule=edits, until=300, beside="value", title="Edits by position"),
-    Lab(editors(ByTag), schedule=edits, until=300, beside="value", title="Edits by tag"))
+Lab(editors(ByPosition), schedule=edits, until=300, beside="value", title="Three edits at once")
 
 # %% [markdown] name="text-break-task" tags=["play"]
 # When the original edits are sent by position, Ana ends up with "scrt": Ben's edit has deleted a letter that he never
@@ -861,9 +890,11 @@ Row(Lab(editors(ByPosition), schedule=edits, until=300, beside="value", title="E
 #
 # <details><summary>Can the second editor be broken?</summary>
 #
-# 1. No. Once all the edits have arrived, both laptops have the same table and read it by the same rules.
-# 2. Yes. Have both of them correct "cat" to "chat" with `insert 1 h`. The two letters get different tags, so the result
-#    is "chhat". A CRDT preserves every edit, but it can't know what people mean.
+# Its texts can't end up different. Once all the edits have arrived, both laptops have the same table and read it by the
+# same rules.
+#
+# They can, however, agree on an unwanted word. Have both people correct "cat" to "chat" with `insert 1 h`. The two
+# letters get different tags, so the result is "chhat". A CRDT preserves every edit, but it can't know what people mean.
 #
 # </details>
 
@@ -969,12 +1000,15 @@ dslab.judge_generated("merge-the-text", read_text, dslab.crdt.text_steps.SPECIFI
 # %% [markdown] name="text-offline-task" tags=["play"]
 # ### Ana's train enters a tunnel
 #
-# These laptops use your function. During a network partition, both type several letters at the same position, and after
-# the tunnel they exchange their edits. Press play. Do the letters get mixed up? Then try your own edits.
+# These laptops use your function. During a network partition, Ana turns "tea" into "teacup", while Ben turns it into
+# "teapot". After the tunnel, the laptops exchange their edits, one letter at a time.
+#
+# 1. Press play. Do the letters of "cup" and "pot" get mixed up?
+# 2. Change the lists `ana` and `ben` to try your own edits, and run the cell again.
 
-# %% name="text-offline" tags=["play"]
-ana = ["insert 3 " + " at six"]
-ben = ["insert 3 " + " for two"]
+# %% name="text-offline" tags=["play"] done=["had('heal') then n1.value == n2.value", ""] targets=["*Play*", ""]
+ana = ["insert 3 cup"]
+ben = ["insert 3 pot"]
 
 Lab(text_steps.editors(read_text, "tea"), schedule=offline(ana, ben), until=300, beside="value",
     title="In the tunnel")
@@ -982,13 +1016,20 @@ Lab(text_steps.editors(read_text, "tea"), schedule=offline(ana, ben), until=300,
 # %% [markdown] name="text-offline-answer" tags=["play"]
 # <details><summary>Why do the words stay intact?</summary>
 #
-# Both laptops show "tea for two at six". The order is determined by the tags of the two leading spaces. Each later
+# Both laptops show "teapotcup". The order is determined by the tags of the two first letters, p and c. Each later
 # letter follows the one typed just before it, so it stays with its word. This holds only for words typed from left to
 # right.
 #
 # </details>
 #
 # Neither laptop ever had to wait. The Automerge and Yjs libraries also give letters permanent names of this kind.
+
+# %% [markdown] name="text-summary" tags=["reflect"]
+# ### In short
+#
+# A position is a poor way to name a letter, because a concurrent edit can shift it. An RGA instead gives each letter a
+# permanent tag and records which letter it follows, so laptops that have the same edits show the same text. That text
+# reflects everybody's edits, but it may not be what anybody meant.
 
 # %% [markdown] name="text-reading" tags=["reading"]
 # ### Reading
