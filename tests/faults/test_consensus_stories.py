@@ -97,6 +97,13 @@ RUNS = {
         ["It loads its snapshot", "n2 recognises c1's retry"],
         [],
     ),
+    "late snapshot": (
+        raft.snapshots.cluster(3, clients=4),
+        raft.practice_cases.LATE_SNAPSHOT.schedule,
+        500,
+        ["ending at entry 4 / It has already applied the entries up to 5. n3 keeps its log up to y=1."],
+        [],
+    ),
     "late accept": (paxos.cases.stage(), paxos.cases.LATE_ACCEPT.schedule, 300, ["a2 rejects p1's v"], []),
     "adopted value": (
         paxos.cases.stage(),

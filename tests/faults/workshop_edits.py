@@ -28,7 +28,10 @@ EDITS: dict[str, list[str | list[str]]] = {
     ],
     "chord_and_kademlia/kademlia-break": ['["n3", "n4"] => ["n4", "n5"]'],
     "crdts/merging-predict-twice": ["DELIVERED_TWICE => TWO_COUNT"],
-    "crdts/text-compare": ['["insert 0 s"] => ["delete 2", "insert 2 b"]'],
+    "crdts/text-compare": [
+        ["ByPosition => ByTag", '["insert 0 s"] => ["delete 2", "insert 2 b"]'],
+        ["ByPosition => ByTag", '["insert 0 s"] => ["insert 1 h"]', '["delete 2", "insert 2 r"] => ["insert 1 h"]'],
+    ],
     "detectors/swim-break": ['[("n2", "n1")] => [("n2", "n1"), ("n3", "n1"), ("n4", "n1")]'],
     "detectors/swim-own": ["helpers=2 => helpers=0"],
     "generals/generals-play-four": ['{"n1": "n4"} => {"n1": "n4", "n2": "n4"}'],

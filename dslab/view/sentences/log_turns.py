@@ -298,13 +298,7 @@ class LogTurns(Teller):
                 mismatch = f"{me} lacks entry {matched[me]}, although {sender} believes otherwise."
             return _minor(f"{me} rejects {sender}'s {what}", mismatch, "refuses entries")
         if event.time_us - got.sent_us > LATE_US and node.log and 0 < _last_index(got) < node.last_index:
-            what = "snapshot" if got.type == "InstallSnapshot" else "message"
-            return _minor(
-                f"{me} gets a late {what} ending at entry {_last_index(got)}",
-                f"{me} keeps its log up to {_command(node.log[-1])}, "
-                f"{'although an' if _conflicts(node, got) else 'since no'} entry conflicts.",
-                "late",
-            )
+            return _keeps_log(event, node, got)
         if node.base <= node.committed < min(index_of(got.fields.get("commit_index")), node.last_index):
             headline = f"{me} does not commit {_command(node.entry_at(node.committed + 1))}"
             if node.committed < (_last_index(got) or index_of(got.fields.get("prev_index"))):
@@ -333,6 +327,18 @@ def _reconfigures(leader: str, old: dict[str, Any], new: dict[str, Any]) -> Said
         )
     does = "commits the joint configuration" if old["outgoing"] else "switches configuration in a single step"
     return _major(f"{leader} {does}", f"Now it needs only a majority of `{voters}`.", "new members", voters)
+
+
+def _keeps_log(event: Event, node: NodeScene, got: MessageRecord) -> Said:
+    """Tells a late message or snapshot that ends before the follower's log does."""
+    index, applied = _last_index(got), index_of(node.fields.get("last_applied"))
+    keeps = f"{node.id} keeps its log up to {_command(node.log[-1])}"
+    if got.type != "InstallSnapshot":
+        reason = f"{keeps}, {'although an' if _conflicts(node, got) else 'since no'} entry conflicts."
+        return _minor(f"{node.id} gets a late message ending at entry {index}", reason, "late")
+    is_outdated = index <= applied and not changed_state(event)
+    why = f"It has already applied the entries up to {applied}. " if is_outdated else ""
+    return _major(f"{node.id} gets a late snapshot ending at entry {index}", (f"{why}{keeps}.", f"{keeps}."), "late")
 
 
 def _compares_logs(voter: NodeScene, request: MessageRecord) -> Said | None:
@@ -387,7 +393,9 @@ def _command(entry: Any) -> str:
     command = entry.get("command") if isinstance(entry, dict) else None
     if isinstance(command, str) and command.isidentifier() and entry.get("client"):
         return f"a read of `{payload(entry)}`"
-    return "the new membership" if isinstance(command, dict) and "voters" in command else f"`{payload(entry)}`"
+    if isinstance(command, dict) and "voters" in command:
+        return "the joint configuration" if command.get("outgoing") else "the new membership"
+    return f"`{payload(entry)}`"
 
 
 def _other(entry: Any, beside: Any) -> str:
