@@ -1,5 +1,6 @@
 // Measures a target as the pointer finds it: the diameter in px, up to `wanted`, of the largest disc that leads only to it.
 // The disc may lie anywhere along an arrow that is clicked, and otherwise near the target's middle or the arrow's head.
+// oxlint-disable-next-line no-unused-expressions -- Playwright calls this function
 (target, { wanted, isDragged }) => {
   const sheet = target.matches(".dslab-message") && target.closest(".ds-lane-sheet");
   const known = new Map();

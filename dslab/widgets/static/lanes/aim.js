@@ -39,10 +39,12 @@ function aimLineOfArrow({ m, x1, y1, x2, y2 }, stretch) {
  * A label or a chip means its own message. Elsewhere, a head comes before a shaft, since a reply often leaves from it.
  * @param {SVGSVGElement} svg
  * @param {MouseEvent} event
- * @param {{arrows: LaneMark[], stretch: number, chips: AimLine[]}} drawn
+ * @param {LaneMark[]} arrows
+ * @param {AimLine[]} chips
+ * @param {number} stretch
  * @returns {number | null}
  */
-export function messageAimedAt(svg, event, { arrows, stretch, chips }) {
+export function messageAimedAt(svg, event, arrows, chips, stretch) {
   const target = /** @type {Element} */ (event.target);
   const touched = messageAtTarget(event);
   const isOnWords = touched !== null && target.closest(".ds-lane-words");
