@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from dslab.sim import MessageRecord
 
-from .evidence import Claims, changes, got, received, sent, state_after, untrue
+from .evidence import Claims, changes, got, sent, state_after, untrue
 from .truth import Truth
 
 
@@ -55,7 +55,11 @@ CHAIN: Claims = WATCHER | {
     r"It lacks (\S+), which has already been confirmed": lambda t, me, command: _is_confirmed(t, command),
     r"The master has confirmed that it is still the tail": lambda t, me: got(t).type == "YouAre",
     r"learns that update (\d+) reached the tail": lambda t, me, place: (
-        any(m.type == "Acknowledge" and m.fields["place"] >= int(place) for m in received(t, me, "Acknowledge"))
+        any(
+            m.type == "Acknowledge" and m.fields["place"] >= int(place)
+            for m in t.trace.messages
+            if m.sent_event <= t.event.id
+        )
         or t.get(me, "chain")[-1][0] == me
     ),
 }

@@ -202,6 +202,9 @@ CLAIMS = {
     r"(\w+) is leader, and (.*) from an earlier term is not committed yet\.": lambda t, name, what: (
         inherited(t, name, what) > 0
     ),
+    r"(\w+) is leader, and has not committed its entry (\d+) yet\.": lambda t, name, index: (
+        leads(t, name) and t.get(name, "commit_index") < int(index)
+    ),
     r"(\w+) has (.*) from an earlier term, but does not know yet that it is committed\.": lambda t, name, what: (
         inherited(t, name, what) > 0
         and any((t.get(other, "commit_index") or 0) > t.get(name, "commit_index") for other in t.servers)

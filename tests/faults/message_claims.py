@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from .evidence import Claims, got, names_in, number, received, sent, untrue
+from .evidence import Claims, got, names_in, number, received, sent, state_after, untrue
 from .truth import Truth
 
 # ---- Flooding
@@ -61,7 +61,7 @@ ROUNDS: Claims = {
     r"and (attack|retreat) (once|twice)": _has_heard,
     r"It has no record of any order": lambda t, me: not t.get(me, "heard"),
     r"hears the value (\w+) from|that \w+ said (\w+)": lambda t, me, direct, relayed: (
-        got(t).fields["value"] == (direct or relayed)
+        (direct or relayed) in map(str, got(t).fields.values())
     ),
     r"That is a lie: \w+ should have sent (\w+)": lambda t, me, value: (
         got(t).forged["value"] == value != got(t).fields["value"]
@@ -96,7 +96,14 @@ SLOTS: Claims = {
 # ---- Rings
 
 
+def _was_unknown(t: Truth, me: str, asked: str) -> bool:
+    """Whether a Kademlia server has the name only from the reply, and not from its own buckets."""
+    buckets = state_after(t, t.event.id - 1, me).get("buckets", {})
+    return all(asked not in bucket for bucket in buckets.values())
+
+
 RING: Claims = {
+    r"asks (\w+) for key \d+ / \w+ suggested it": _was_unknown,
     r"joins the ring with successor (\w+)": lambda t, me, name: t.get(me, "successors")[0] == name,
     r"It joins the ring once \w+ has replied": lambda t, me: not t.get(me, "successors"),
     r"(\w+) now has (\w+) keys?\.": lambda t, me, name, count: len(t.get(name, "keys")) == number(count),

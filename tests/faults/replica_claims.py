@@ -13,13 +13,21 @@ from .truth import Truth
 # ---- Quorums
 
 
+def _is(word: str, value: Any) -> bool:
+    """A cart with a single item is told by that item."""
+    return str(value) == word or (isinstance(value, list | tuple) and list(value) == [word])
+
+
 def _holds(t: Truth, me: str, name: str, value: str) -> bool:
-    return any(str(held) == value for _, held in t.get(name, "versions").values())
+    copies = [*(t.get(name, "versions") or {}).values()]
+    for siblings in (t.get(name, "siblings") or {}).values():
+        copies += siblings
+    return any(_is(value, held) for _, held in copies)
 
 
 def _writes_to(t: Truth, target: str, value: str) -> list[MessageRecord]:
     writes = [m for m in t.trace.messages if m.type == "Write" and m.target == target and m.sent_event <= t.event.id]
-    return [write for write in writes if str(write.fields["value"]) == value]
+    return [write for write in writes if _is(value, write.fields["value"])]
 
 
 def _is_in_transit(t: Truth, message: MessageRecord) -> bool:
@@ -40,11 +48,9 @@ def _results(t: Truth, value: str, of_writes: bool) -> list[Any]:
 
 
 def _have_answered(t: Truth, me: str, *types: str) -> set[str]:
-    """Returns who has answered the operation of the current message. A coordinator needs no message to itself."""
-    if t.event.kind != "deliver":
-        return {me}
-    operation = got(t).fields.get("operation")
-    return {me} | {m.source for m in received(t, me, *types) if m.fields.get("operation") == operation}
+    """Returns who has answered the current message's operation, or else any. A coordinator sends itself nothing."""
+    operation = got(t).fields.get("operation") if t.event.kind == "deliver" else None
+    return {me} | {m.source for m in received(t, me, *types) if operation in (None, m.fields.get("operation"))}
 
 
 def _have_confirmed(t: Truth, me: str, names: str) -> bool:
@@ -60,9 +66,15 @@ def _has_acks(t: Truth, me: str, count: str) -> bool:
     return number(count) <= len(_have_answered(t, me, "Stored", "Hinted"))
 
 
+def _keeps_a_newer_value(t: Truth, me: str, key: str, value: str) -> bool:
+    version, held = t.get(me, "versions")[key]
+    return str(held) == value and list(version) > got(t).fields["version"]
+
+
 QUORUM: Claims = {
     r"It does not see (\w+) at (\w+)": lambda t, me, value, name: _holds(t, me, name, value),
     r"^(\w+) stores \w+=(\w+) / Its version": _holds,
+    r"ignores the write (\w+)=.* / It keeps (\w+), whose version is higher": _keeps_a_newer_value,
     r"But (\w+) keeps (\w+)": _holds,
     r"see (\w+) at \w+\. That write was lost on its way to (\w+)": _was_lost,
     r"see (\w+) at \w+\. That write is still in transit to (\w+)": lambda t, me, value, target: any(
@@ -100,7 +112,7 @@ CRDT: Claims = {
     r"learns of \w+ updates?\.|catches up with": lambda t, me: changes(t, "state"),
     r"Its state is the same as before|state does not change": lambda t, me: not changes(t, "state"),
     r"but the merge changes its state": lambda t, me: changes(t, "state"),
-    r"It replies at once": lambda t, me: bool(sent(t, "ClientReply")),
+    r"It accepts the update": lambda t, me: changes(t, "state") and got(t).source in t.trace.clients,
 }
 
 

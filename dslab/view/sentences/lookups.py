@@ -176,7 +176,9 @@ class Lookups(Rings):
     def _source(self, event: Event, teller: str, asked: list[str]) -> str:
         """A Kademlia lookup also uses a reply as the occasion to ask servers that it had heard of before."""
         fields = self.reading.messages[event.message or 0].fields
-        if "names" in fields and not set(asked) <= set(names_in(fields["names"])):
+        buckets = self.facts.before.get(event.node or "", {}).get("buckets")
+        known = {name for bucket in buckets.values() for name in names_in(bucket)} if isinstance(buckets, dict) else ()
+        if "names" in fields and not set(asked) <= set(names_in(fields["names"])).difference(known):
             return f"{teller} has replied."
         return f"{teller} suggested {'them' if len(asked) > 1 else 'it'}."
 

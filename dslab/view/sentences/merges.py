@@ -40,8 +40,8 @@ class Merges(Teller):
         if sender is None or sender not in self.scene.servers:
             if event.kind == "deliver" and "state" in changed:
                 why = self.facts.unreached(me, self.scene.servers)
-                others = f"although {with_pronoun(me, why)}" if why else "without consulting the other replicas"
-                return say((f"{me} is updated: `{value}`", f"{me} is updated"), f"It replies at once, {others}.")
+                others = f", although {with_pronoun(me, why)}" if why else " without consulting the other replicas"
+                return say((f"{me} is updated: `{value}`", f"{me} is updated"), f"It accepts the update{others}.")
             return None
         sent = self.reading.messages[event.message or 0].fields
         seen, had, theirs = (_counts(shown.get("seen")) for shown in (fields, old, sent))

@@ -50,6 +50,18 @@ class Quorums(Teller):
                 return told
         return None
 
+    def tell_rest(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
+        """Tells of a replica that keeps its value, because a write has a lower version."""
+        got = None if event.message is None else self.reading.messages[event.message]
+        if got is None or got.type != "Write" or changed_state(event):
+            return None
+        key, offered = str(got.fields.get("key")), got.fields.get("version")
+        version, value = _pair(table_in(node.fields.get("versions")).get(key))
+        if not isinstance(version, list) or not isinstance(offered, list) or not is_higher(version, offered):
+            return None
+        return say(f"{node.id} ignores the write `{_short(key)}={_short(got.fields.get('value'))}`",
+                   f"It keeps {_held(value)}, whose version is higher.")
+
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind in ("deliver", "timer"):
             self.is_outdated |= event.node in self.nodes and event.id != self.last_tally and bool(changed_state(event))
@@ -319,7 +331,7 @@ class Quorums(Teller):
             reason = "It holds back its reply until enough replicas have confirmed this value."
             if isinstance(quorum, int) and 0 < has < quorum:
                 need = number_word(quorum)
-                reason = f"It cannot reply yet: it has {counted(has, 'confirmation')}, and a write needs {need}."
+                reason = f"Before it replies, it needs {need} confirmations. It starts with {number_word(has)}."
             said = say(f"{me} finds {value} for {call.get('client')} and writes it back", reason)
             self.retold[event.id] = turning(said, "writes back", value, major=True, why=True, times=1)
         if why := self.facts.unreached(me, repairs):
