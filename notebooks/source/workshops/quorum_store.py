@@ -49,9 +49,11 @@ from dslab.protocols.quorum import abd
 #
 # In the next lab, n1 has chosen a version for `x=1` and stored the value. However, its messages to n2 and n3 were lost,
 # so it gave up and told c1 that the write had failed. (In the notes, R11 makes a coordinator keep trying.) Make your
-# prediction, then press play. The *Operations* tab shows what each client received.
+# prediction and watch c2 read x.
+#
+# Press *Play* to continue, and watch the *Operations* tab until c3 has read x too.
 
-# %% name="quorum-predict-unknown" tags=["predict"] fold=true
+# %% name="quorum-predict-unknown" tags=["predict"] done=["answered('x' where client == 'c3')"] fold=true
 case = quorum.cases.UNKNOWN_WRITE
 Lab(quorum.cluster(3, clients=3, tries=1), seed=case.seed, schedule=case.schedule, until=case.until, start=890,
     properties=[linearizable()], predict=Prediction(**quorum.questions.UNKNOWN_WRITE),
@@ -64,12 +66,12 @@ Lab(quorum.cluster(3, clients=3, tries=1), seed=case.seed, schedule=case.schedul
 #
 # ### Break it
 #
-# Why should a coordinator ask for versions at all? In the next lab, each replica uses the time on its own clock as the
-# version. First c1 writes `x=1` at n1, and 200 ms later c2 writes `x=2` at n2. Then c3 reads.
+# Why should a coordinator ask for versions at all? In the next lab, it ignores the answers and uses the time on its own
+# clock as the version. First c1 writes `x=1` at n1, and 200 ms later c2 writes `x=2` at n2. Then c3 reads.
 #
 # Increase `ahead`, run the cell again, and press play. Can you make c3 read 1?
 
-# %% name="versions-break" tags=["play"]
+# %% name="versions-break" tags=["play"] done=["answered('x' where client == 'c3' and result == '1')"]
 ahead = 100  # n1's clock is this many ms ahead of the others
 
 Lab(abd.cluster(3, clients=3, server=quorum.variants.WallClock), until=500, title="Versions from clocks", schedule=[
@@ -313,7 +315,7 @@ dslab.verify("quorum-write", Writing, dslab.quorum.steps.writing, like=dslab.quo
 # These replicas run your class. c1 writes `x=1` at n1 while c2 writes `x=2` at n2. Press play. Which value do the
 # replicas keep, and why?
 
-# %% name="versions-own" tags=["play"] fold=true
+# %% name="versions-own" tags=["play"] done=["c1.number == 1 and c1.command == none and c2.number == 1 and c2.command == none"] fold=true targets=["*Play*"]
 Lab(quorum.steps.writing(Writing, 3, clients=2), schedule=quorum.steps_cases.SAME_TIME.schedule, until=200,
     title="Your writes")
 
@@ -328,6 +330,13 @@ Lab(quorum.steps.writing(Writing, 3, clients=2), schedule=quorum.steps_cases.SAM
 # Overlapping writes get different versions, so all replicas choose the same one.
 #
 # </details>
+
+# %% [markdown] name="versions-summary" tags=["reflect"]
+# ### In short
+#
+# A write first asks R replicas for their versions, and then stores its value with a higher version on W replicas. As
+# long as R + W > N, that version is higher than that of every finished write, which clocks can't guarantee. No two
+# writes share a version, so the replicas agree on which is newer, whatever the order in which they arrive.
 
 # %% [markdown] name="versions-reading" tags=["reading"]
 # ### Reading
@@ -354,10 +363,12 @@ from dslab.protocols.quorum import abd
 # ### A write that is still in progress
 #
 # A read takes the highest version among R answers (R6). Here, N=3 and R=W=2. n1 has stored `x=1`, but its messages to
-# n2 and n3 are slow. c2 reads from n1 and n2, and then c3 reads from n2 and n3. Make your prediction, then press play.
-# The *Operations* tab shows what each client received.
+# n2 and n3 are slow. c2 reads from n1 and n2, and then c3 reads from n2 and n3. Make your prediction and watch
+# the two reads.
+#
+# Press *Play* to continue, and watch the *Operations* tab until the write has reached every replica.
 
-# %% name="quorum-predict-half-written" tags=["predict"] fold=true
+# %% name="quorum-predict-half-written" tags=["predict"] done=["all(versions.x[1] == '1')"] fold=true
 case = quorum.cases.HALF_WRITTEN
 Lab(quorum.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=233,
     properties=[linearizable()], predict=Prediction(**quorum.questions.HALF_WRITTEN),
@@ -387,7 +398,7 @@ show_source(quorum.Replica.found)
 # In the next lab, every message takes exactly 10 ms, and c1 starts writing `x=0` at 10 ms. Press play. During which
 # interval is n1 the only replica with the new value?
 
-# %% name="quorum-break-it-lab" tags=["play"] fold=true
+# %% name="quorum-break-it-lab" tags=["play"] done=["all(versions.x[1] == '0')"] fold=true targets=["*Play*"]
 Lab(quorum.cluster(3, clients=3, latency=10, disk=0).expecting(linearizable()), seed=1,
     schedule=quorum.cases.X_IS_ZERO, until=600, title="The steps of one write")
 
@@ -511,9 +522,10 @@ dslab.judge_schedule("quorum-break-it", my_actions and [*dslab.quorum.cases.X_IS
 # %% [markdown] name="goes-back-own-task" tags=["play"]
 # ### Your attack
 #
-# Run this cell after each change to your list, and press play. The *Operations* tab shows what the clients received.
+# Run this cell after each change to your list, and press play. The *Operations* tab shows what the clients received,
+# and a red banner appears when your attack works.
 
-# %% name="goes-back-own" tags=["play"] fold=true
+# %% name="goes-back-own" tags=["play"] done=["violated()"] fold=true
 Lab(quorum.cluster(3, clients=3, latency=10, disk=0).expecting(linearizable()), seed=1,
     schedule=[*quorum.cases.X_IS_ZERO, *my_actions], until=600, start=150, tab="Operations", title="Your attack")
 
@@ -524,6 +536,13 @@ Lab(quorum.cluster(3, clients=3, latency=10, disk=0).expecting(linearizable()), 
 # which needs an answer from a second replica. What does n1 send after that read?
 #
 # </details>
+
+# %% [markdown] name="goes-back-summary" tags=["reflect"]
+# ### In short
+#
+# R + W > N ensures that a read finds every finished write, but a write that is still in progress may be on only one
+# replica. One read can then return the new value and a later read the old one, which is not linearizable. Read repair
+# does not prevent this, because the coordinator replies without waiting for the repair.
 
 # %% [markdown] name="goes-back-reading" tags=["reading"]
 # ### Reading
@@ -565,7 +584,7 @@ class Reading(Writing):
 # Here is the run from the previous part, this time with write-back. Press play and watch the *Operations* tab. c3
 # still gets 0. Why is that now correct?
 
-# %% name="quorum-play-abd" tags=["play"] fold=true
+# %% name="quorum-play-abd" tags=["play"] done=["answered('x' where client == 'c3')"] fold=true targets=["*Play*"]
 case = quorum.cases.HALF_WRITTEN
 Lab(abd.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=233,
     properties=[linearizable()], picture="Cluster", tab="Operations", title="The reader writes back")
@@ -594,9 +613,10 @@ Lab(quorum.steps.repaired(5, clients=3), schedule=case.schedule, until=700, star
 # This store also has N=5, R=2 and W=4. After all replicas have stored `x=1`, c2 reads at n1. Without write-back, the
 # read would succeed even with three crashed replicas.
 #
-# Add as few replicas as you can to `crashed` so that c2 never gets a reply. Leave n1 running.
+# Add as few replicas as you can to `crashed` so that c2 never gets a reply, but leave n1 running. Run the cell again
+# and press play.
 
-# %% name="write-back-break" tags=["play"]
+# %% name="write-back-break" tags=["play"] done=["count(status == 'up') == 3 and n1.status == 'up' and c2.command == 'x' then wait 250 then c2.command == 'x'"]
 crashed = ["n5"]
 
 Lab(quorum.steps.repaired(5, clients=2), until=800, start=140, title="The price of a write-back", schedule=[
@@ -741,10 +761,10 @@ dslab.verify("quorum-repair", Repairing, dslab.quorum.steps.repairing, like=dsla
 # %% [markdown] name="write-back-own-task" tags=["play"]
 # ### Your store under attack
 #
-# This is the run that broke the store in the previous part, now with your class. Press play and see whether the
-# "Linearizable" property holds to the end. A red banner appears if it is violated.
+# This is the run that broke the store in the previous part, now with your class. Press play and watch until both c2
+# and c3 have read x. Does the "Linearizable" property hold? A red banner appears if it is violated.
 
-# %% name="write-back-own" tags=["play"] fold=true
+# %% name="write-back-own" tags=["play"] done=["c2.number == 1 and c2.command == none and c3.number == 1 and c3.command == none"] fold=true targets=["*Play*"]
 Lab(quorum.steps.repairing(Repairing, 3, clients=3), schedule=quorum.cases.HALF_WRITTEN.schedule, until=800, start=233,
     properties=[linearizable()], picture="Cluster", title="Your reads")
 
@@ -757,6 +777,13 @@ Lab(quorum.steps.repairing(Repairing, 3, clients=3), schedule=quorum.cases.HALF_
 # and both write 6, which is a lost update. To ensure that exactly one of them succeeds, the replicas need consensus.
 #
 # </details>
+
+# %% [markdown] name="write-back-summary" tags=["reflect"]
+# ### In short
+#
+# With write-back, a read replies only once its value is stored as widely as a finished write, so no later read can
+# return an older one. The store is then linearizable without a leader, but a read may have to wait for W replicas. It
+# still can't read and write in a single step, because that requires consensus.
 
 # %% [markdown] name="write-back-reading" tags=["reading"]
 # ### Reading
@@ -791,12 +818,13 @@ Repairing = dslab.yours_or("Repairing", quorum.steps.Repaired)
 # called *durable*.
 #
 # The replicas in the next lab keep their values only in memory. After all three have stored `x=1`, the replicas in
-# `restarted` crash and restart, and c2 reads at n3. Press play to see that a single restart does no harm.
+# `restarted` crash and restart, and c2 reads at n3.
 #
-# Change `restarted` until c2 gets an empty reply (`None`), as if x had never been written. At least one replica must
-# keep running.
+# 1. Press play to see that c2 still reads 1 after a single restart.
+# 2. Change `restarted` so that c2 gets an empty reply (`None`), although one replica never crashes. Run the cell again
+#    and press play.
 
-# %% name="restart-break" tags=["play"]
+# %% name="restart-break" tags=["play"] done=["answered('x' where result == '1')", "answered('x' where result == none) and not (had('crash', 'n1') and had('crash', 'n2') and had('crash', 'n3'))"] targets=["*Play*", ""]
 restarted = ["n3"]
 
 Lab(abd.cluster(3, clients=2, server=quorum.variants.Volatile), until=400, start=140, title="Only in memory", schedule=[
@@ -942,16 +970,17 @@ dslab.verify("quorum-restart", Restarting, dslab.quorum.steps.restarting, like=d
 # %% [markdown] name="restart-own-task" tags=["play"]
 # ### Your finished store
 #
-# Three of your replicas now serve four clients. For about a second, links fail and replicas crash and restart at
-# random. Press play, then look at the *Operations* tab.
+# Three of your replicas now serve two clients. For about a second, links fail and replicas crash and restart at random.
 #
-# Then try to break it yourself. Click a replica and choose *Crash*, or click a message and choose *Drop*. You can make
-# clients wait, but the "Linearizable" property should hold as long as no disk is erased.
+# 1. Press play and watch the *Operations* tab until the faults end, after about 0.9 s.
+# 2. Click a replica and choose *Crash*. Then click it again and choose *Restart*. Does it still hold its values?
+# 3. Try to break the store, for example by clicking a message and choosing *Drop*. You can make clients wait, but the
+#    "Linearizable" property should hold as long as no disk is erased.
 
-# %% name="restart-own" tags=["play"]
-storm = quorum.storms.storm(seed=3)  # another seed gives other faults
+# %% name="restart-own" tags=["play"] done=["had('heal' where at >= 920) then wait 30", "did('crash' where at > 920) then did('restart' where at > 920) then wait 20", ""] targets=["*Play*", "", ""]
+storm = quorum.storms.storm(seed=17, clients=2)  # another seed gives other faults
 
-Lab(quorum.steps.restarting(Restarting, 3, clients=4), seed=storm.seed, schedule=storm.schedule, until=storm.until,
+Lab(quorum.steps.restarting(Restarting, 3, clients=2), seed=storm.seed, schedule=storm.schedule, until=storm.until,
     properties=[linearizable()], picture="Cluster", tab="Operations", title="Your store")
 
 # %% [markdown] name="restart-own-answer" tags=["play"]
@@ -973,6 +1002,13 @@ Lab(quorum.steps.restarting(Restarting, 3, clients=4), seed=storm.seed, schedule
 # The [real-processes](real-processes.ipynb) workshop runs such a store as real processes and kills one of them in the
 # middle of a write. In [A whole quorum store](whole-quorum.ipynb), you write an entire store yourself, either as a
 # class or in any language.
+
+# %% [markdown] name="restart-summary" tags=["reflect"]
+# ### In short
+#
+# Overlapping quorums help only if replicas remember what they have acknowledged, so a write must be on disk before its
+# ack is sent. A coordinator must also give a retry the same version as the first attempt, even after a restart, or one
+# write can take effect twice.
 
 # %% [markdown] name="restart-reading" tags=["reading"]
 # ### Reading

@@ -316,11 +316,12 @@ dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.Step("Other power fa
 # Run the cell when your store answers its first request. The lab plays either a class or a program. A class displays
 # the attributes listed in its `shows`, and a program displays what it logs in a line such as `dslab: {"version": 3}`.
 #
-# 1. Press play and follow the messages. Which rounds does each request need?
-# 2. Scroll back to the write of `k1=8`. Click a message of its second round and choose *Drop*.
-# 3. Click a server, choose *Crash*, and restart it later. What does it still know?
+# 1. Press play and follow the messages until c1's write of `k1=7` is answered. Which rounds does it need?
+# 2. Press play again. n2 is cut off during the write of `k1=8`, and later serves a read. How does it find the value?
+# 3. Click a message between two servers and choose *Drop*. Does the client still get its reply?
+# 4. Click a server and choose *Crash*. Then click it again and choose *Restart*. What does it still know?
 
-# %% name="whole-quorum-own" tags=["experiment", "skip-needs-answer"] fold=true
+# %% name="whole-quorum-own" tags=["experiment", "skip-needs-answer"] done=["answered('k1=7')", "answered('k1' where to == 'n2') and n2.status == 'up'", "did('drop' where source in ['n0', 'n1', 'n2'] and target in ['n0', 'n1', 'n2']) then wait 60", "did('crash') then did('restart') then wait 20"] fold=true targets=["*Play*", "*Play*", "", ""]
 Lab(cluster(Store, nodes=3, clients=2), until=900, picture="Lanes", title="Your store", schedule=[
     at(100, "request", client="c1", to="n0", command="k1=7"),
     at(200, "request", client="c2", to="n1", command="k1"),
@@ -511,6 +512,14 @@ with contextlib.suppress(KeyboardInterrupt), start(cluster(Store, nodes=3, clien
 # | It gives the requests, messages and faults of the run in their order. | 2 |
 # | It says why no order of the requests explains the clients' results. | 2 |
 # | It names the broken assumption, and says why the repair excludes all such runs. | 2 |
+
+# %% [markdown] name="whole-quorum-summary" tags=["reflect"]
+# ### In short
+#
+# In ABD, a request first learns the newest version from a majority, and replies only once a majority has stored the
+# value that it writes or returns. Because any two majorities overlap, the store is linearizable without a leader. This
+# holds only if servers save a value before acknowledging it, and if neither versions nor the names of rounds repeat,
+# even after a restart.
 
 # %% [markdown] name="whole-quorum-reading" tags=["reading"]
 # ### Reading

@@ -39,10 +39,11 @@ from dslab.protocols.kv_store import parse
 # ### What you will build
 #
 # This lab runs the course's own store, and yours must give its clients the same guarantees. As in the second stage, all
-# three servers lose power. Press play and watch them rebuild their stores from their logs.
+# three servers lose power. Press play and watch the servers rebuild their stores from their logs.
 
-# %% name="build-predict" tags=["play"] fold=true
-Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, until=700, title="A power cut")
+# %% name="build-predict" tags=["play"] done=["had('restart') then count(store.x == 'ab') == 3"] fold=true targets=["*Play*"]
+Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, until=700, beside="store",
+    title="A power cut")
 
 # %% [markdown] name="whole-raft-statement" tags=["exercise"]
 # ### Exercise: write the whole store (480 minutes)
@@ -456,7 +457,7 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "low latency")
 # This lab runs your class against the same properties as the checks. Use it from your first election onwards. Click an
 # entry in a log to see `next_index` and `match_index`, if you keep them as dicts and list them in `shows`.
 #
-# 1. Press play until a leader is elected. Then press *Request*, *Send* `x=1`, and watch the *Log* tab.
+# 1. Press play until a leader is elected. Then press *Request*, *Send* `x=1`, and watch the logs.
 # 2. Click the leader and choose *Crash*. Check that the next leader still has your write.
 #
 # Note down one run in which a check caught your code, along with its schedule. You will need it for the written pages.
@@ -541,6 +542,14 @@ with contextlib.suppress(KeyboardInterrupt), start(cluster(MyRaft, 3, clients=1)
 # | It quotes the wrong lines, and names the assumption that they broke. | 2 |
 # | It says what a client could have seen because of this mistake, and how. | 2 |
 # | It quotes the repair, and says why this excludes all such runs and not only this one. | 2 |
+
+# %% [markdown] name="build-summary" tags=["reflect"]
+# ### In short
+#
+# Raft's rules for votes, logs and commits together ensure that every later leader has each committed entry, provided
+# that servers save their term, vote and log before a message depends on them. Running that log in order, and each
+# request only once, makes the servers look like a single store. A missing rule may do no harm until a rare sequence of
+# faults occurs, so a run without faults says little about your code.
 
 # %% [markdown] name="build-reading" tags=["reading"]
 # ### Reading

@@ -65,9 +65,9 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # lab checks that the results are linearizable: they must look as if a single server had run all the requests, each
 # taking effect at one instant between its start and its reply.
 #
-# Change `cut_off` and run the cell until c1's read is stale.
+# Change `cut_off` so that c1's read is stale. Run the cell again and press play.
 
-# %% name="service-break" tags=["play"]
+# %% name="service-break" tags=["play"] done=["answered('x' where client == 'c1' and result == '1')"]
 cut_off = "n3"
 
 Lab(kv_store.one_group(server=kv_store.variants.ReadsAlone), schedule=kv_store.cases.stale_read(cut_off), until=1_500,
@@ -592,6 +592,13 @@ print(dslab.lessons.raft.stores.SERVICE.kill_each(Store))
 #
 # </details>
 
+# %% [markdown] name="service-summary" tags=["reflect"]
+# ### In short
+#
+# The service is a state machine that every server runs on the committed log, with a deduplication table so that each
+# request takes effect only once. Gets go through the log too, because a leader that is cut off may not know that it has
+# been replaced, and would return stale values.
+
 # %% [markdown] name="service-reading" tags=["reading"]
 # ### Reading
 #
@@ -649,9 +656,10 @@ Lab(two_groups(server=kv_store.variants.MovesOnlyKeys), schedule=kv_store.cases.
 # request's shard when the request arrives, and never checks it again.
 #
 # The key x1 holds `old`. c3 begins the move at 200 ms, c1 sends `x1=new` at time `write_at`, and c2 reads x1 at 600 ms.
-# Find a time at which c1 gets "ok" but c2 still reads `old`.
+#
+# Change `write_at` so that c1 gets "ok" but c2 still reads `old`. Run the cell again and press play.
 
-# %% name="shards-break" tags=["play"]
+# %% name="shards-break" tags=["play"] done=["answered('x1=new' where result == 'ok') then answered('x1' where result == 'old')"]
 write_at = 150  # in ms; try times from 100 to 400
 
 Lab(two_groups(server=kv_store.variants.ChecksOnArrival), schedule=kv_store.cases.write_in_a_move(write_at), until=700,
@@ -893,6 +901,13 @@ print(dslab.lessons.raft.stores.SHARDS.kill_each(ShardedStore))
 # moves in a replicated log.
 #
 # </details>
+
+# %% [markdown] name="shards-summary" tags=["reflect"]
+# ### In short
+#
+# A shard moves in two steps, each committed in one group's log, so at most one group serves it at any time. A server
+# must check a request's shard when it applies the entry, because the shard may have left since the request arrived. The
+# deduplication table travels with the data, or a retry could run a second time in the new group.
 
 # %% [markdown] name="shards-reading" tags=["reading"]
 # ### Reading
