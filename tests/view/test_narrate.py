@@ -267,7 +267,7 @@ def test_a_queued_request_for_another_server_is_no_redirect() -> None:
 
 
 @pytest.mark.parametrize(("how", "words", "reason"), [
-    ({"latency": 80}, "now takes 80 ms", "This applies to messages that n1 sends to n2 from now on."),
+    ({"latency": 80}, "now takes 80 ms", "This applies to messages sent from now on."),
     ({"loss": 1}, "now loses all messages", "This applies to"),
     ({"loss": 0}, "now loses no messages", "This applies to"),
     ({"duplicate": 1}, "duplicates all messages", "This applies to"),

@@ -302,7 +302,7 @@ def _link(event: Event, scene: Scene, reading: Reading) -> Said:
         (f"{link} now {changes[0]}", f"{link} {changes[0]}", f"Link {source} → {target} {changes[0]}",
          f"{source} → {target} {changes[0]}"),
         (f"{also}For now, {why}.", f"For now, {why}.") if (why := scene.obstacle(source, target)) else
-        also.strip() or f"This applies to messages that {source} sends to {target} from now on.",
+        also.strip() or "This applies to messages sent from now on.",
     )
 
 
