@@ -14,8 +14,8 @@ CASES = {
 GESTURES = {
     "whole-quorum-own": [
         "play",
-        "play",
-        "click n2>n1:Save as a message between two servers; Drop",
+        "watch; play",
+        "watch; click n2>n1:Save as a message between two servers; Drop",
         "click n1 as a server; Crash; click n1 as it; Restart",
     ],
 }
