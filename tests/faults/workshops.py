@@ -14,10 +14,12 @@ import argparse
 import re
 import sys
 from collections.abc import Iterator
+from functools import cache
 from random import Random
 from typing import Any, NamedTuple
 
 from dslab import Lab, at
+from tests.browser.course_labs import uniquely_named_sources
 from tests.sections import shipped_sources
 from tests.widgets.attempts import LEAVES_EARLY, PLAY
 from tests.widgets.test_lesson_steps import arguments_of
@@ -42,12 +44,22 @@ def workshop_cells(only: str = "") -> list[Cell]:
     return [cell for cell in cells() if cell.name.split("/")[0] in workshops and re.search(only, cell.name)]
 
 
+@cache
+def _names_in_cases() -> dict[str, str]:
+    """Maps NOTEBOOK/CELL to the name under which the steps' cases know the cell."""
+    names = {}
+    for source, renamed in zip(shipped_sources(), uniquely_named_sources(), strict=True):
+        for cell, unique in zip(source.cells, renamed.cells, strict=True):
+            names[f"{source.path.stem}/{cell.name}"] = unique.name
+    return names
+
+
 def versions_of(cell: Cell) -> dict[tuple[str, ...], list[list[str]]]:
     """Returns the edits of each version of a cell, with the lists of gestures that the steps' cases make in it."""
     versions: dict[tuple[str, ...], list[list[str]]] = {(): []}
     for edits in EDITS.get(cell.name, ()):
         versions[(edits,) if isinstance(edits, str) else tuple(edits)] = []
-    steps = filter(None, CASES.get(cell.name.split("/")[1], ()))
+    steps = filter(None, CASES.get(_names_in_cases()[cell.name], ()))
     attempts = dict.fromkeys(attempt for step in steps for attempt in step.ticks)
     for attempt in attempts:
         if attempt in (PLAY, LEAVES_EARLY):
