@@ -141,7 +141,7 @@ LOG: Claims = {
     r"treats entr.* as committed": lambda t, me: not _holds_the_committed_entries(t, me),
     r"now applies (?:them, up to )?(\w+)=(\w+)\.": _has_value,
     r"had been committed": _discards_a_committed_entry,
-    r"had wrongly treated": lambda t, me: not _discards_a_committed_entry(t, me),
+    r"had wrongly been treated": lambda t, me: not _discards_a_committed_entry(t, me),
     r"skips \S+ as a retry": lambda t, me: _is_repeated(t, me),
     r"(?:[Aa]ll|of|of the) (\w+) servers holds? (?:it|entry|the entry)": _counts_every_server,
     r"\d+ of (\d+) servers (?:are still )?running": _counts_every_server,

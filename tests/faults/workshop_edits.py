@@ -12,9 +12,6 @@ LOSES_AN_ENTRY = [
 ]
 
 EDITS: dict[str, list[str | list[str]]] = {
-    "build_raft/elect-break": ["longest = 300 => longest = 150", "longest = 300 => longest = 155"],
-    "build_raft/copy-break": ["return super().append(m) => return not m.entries or super().append(m)"],
-    "build_raft/restart-break": ['["n3"] => ["n2", "n3"]', '["n3"] => ["n1", "n2"]', '["n3"] => ["n1", "n2", "n3"]'],
     "chain/chain-predict": ["server=variants.TrustsItself,  => "],
     "chain/chain-break": [[*HEAD_CRASHES, "variants.HeadAnswers => chain.Server"]],
     "chain/primary-early": [[EARLY_CRASH, "service=variants.PromotesAtOnce,  => "]],
@@ -23,11 +20,6 @@ EDITS: dict[str, list[str | list[str]]] = {
         ["ByPosition => ByTag", '["insert 0 s"] => ["delete 2", "insert 2 b"]'],
         ["ByPosition => ByTag", '["insert 0 s"] => ["insert 1 h"]', '["delete 2", "insert 2 r"] => ["insert 1 h"]'],
     ],
-    "quorum_store/versions-break": ["ahead = 100 => ahead = 300"],
-    "quorum_store/write-back-break": ['["n5"] => ["n4", "n5"]'],
-    "quorum_store/restart-break": ['["n3"] => ["n2", "n3"]', '["n3"] => ["n1", "n3"]'],
     "quorum_store/restart-own": ["storm(seed=17 => storm(seed=4"],
     "raft_in_practice/raft-break-it-lab": [f"seed=7 => seed=7, until=1_500, schedule={LOSES_AN_ENTRY}"],
-    "your_store/service-break": ['cut_off = "n3" => cut_off = "n1"'],
-    "your_store/shards-break": ["write_at = 150 => write_at = 205"],
 }

@@ -22,6 +22,7 @@ class LogTurns(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.committed: dict[int, Any] = {}  # by index, the entry that was committed first
+        self.rivals: list[tuple[int, Any]] = []  # other entries that a server has committed at such an index
         self.counted: dict[int, str] = {}  # by index, the leader that first committed it without an entry of its term
         self.stores: dict[int, tuple[str, Any]] = {}  # by index, the first server to apply it, and its store
         self.mismatched: set[str] = set()  # who has refused entries since its log last changed
@@ -119,6 +120,7 @@ class LogTurns(Teller):
         for index in range(max(index_of(old.get("commit_index")), node.base) + 1, last + 1):
             entries.append(node.entry_at(index))
             if self.committed.setdefault(index, entries[-1]) != entries[-1]:
+                self.rivals += [(later, node.entry_at(later)) for later in range(index, last + 1)]
                 does, other = f"{me} commits {_command(entries[-1])}", _other(self.committed[index], entries[-1])
                 reason = (
                     f"Another entry had already been committed at index {index}."
@@ -180,8 +182,8 @@ class LogTurns(Teller):
         done = [entry for index, entry in enumerate(lost, first) if entry == self.committed.get(index)]
         twins = [entry for entry in (*self.committed.values(), *node.log[same:]) if _command(entry) == what]
         believed = first <= index_of(old.get("commit_index"))
-        if believed and not done and first in self.committed:
-            said = say(headline, f"That violates safety: it had wrongly treated {_command(lost[0])} as committed.")
+        if not done and (first, lost[0]) in self.rivals:
+            said = say(headline, f"That violates safety: {_command(lost[0])} had wrongly been treated as committed.")
         elif done or believed:
             said = say(headline, f"That violates safety: {_command((done or lost)[0])} had been committed.")
         elif twins and twins[0] != lost[0] and term_of(lost[0]):

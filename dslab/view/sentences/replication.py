@@ -17,6 +17,7 @@ class Replication(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.committed: list[Any] = []      # the entries that were ever committed, as they stood then
+        self.rivals: list[tuple[int, Any]] = []     # other entries that a server has committed at the same indexes
         self.first_index: dict[str, int] = {}       # where each client's request was first committed
 
     def tell_event(self, event: Event) -> Said | None:
@@ -107,8 +108,8 @@ class Replication(Teller):
         headline = f"{node.id} discards {gone}{of_term}"
         first = self.committed[base + same] if 0 <= base + same < len(self.committed) else None
         believed = base + same < index_of(old.get("commit_index"))
-        if believed and first not in (None, before[same]):
-            return say(headline, f"It had wrongly treated entry {base + same + 1} as committed, which violates safety.")
+        if (believed and first not in (None, before[same])) or (base + same + 1, before[same]) in self.rivals:
+            return say(headline, f"Entry {base + same + 1} had wrongly been treated as committed.")
         if believed or before[same] == first:
             return say(headline, f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, so this "
                                  "violates safety.")
@@ -128,13 +129,15 @@ class Replication(Teller):
             self.committed.append(node.entry_at(new))
             if request := _request(self.committed[-1]):
                 self.first_index.setdefault(request, new)
+        own = range(max(before, node.base) + 1, min(index, node.last_index) + 1)
+        differing = [place for place in own if self.committed[place - 1] not in (None, node.entry_at(place))]
+        self.rivals += [(place, node.entry_at(place)) for place in differing]
         if node.role in LEADING:
             headline = (f"{node.id} commits {what} in term {{term:{node.term}}}", f"{node.id} commits {what}")
             return say(headline, _about_last(self._why_safe(event, node, index, entry), index, several))
-        for own in range(max(before, node.base) + 1, min(index, node.last_index) + 1):
-            if self.committed[own - 1] not in (None, node.entry_at(own)):
-                return say(f"{node.id} treats {what} as committed",
-                           f"A different entry had already been committed at index {own}.")
+        if differing:
+            return say(f"{node.id} treats {what} as committed",
+                       f"A different entry had already been committed at index {differing[0]}.")
         source = node.fields.get("leader") or "Another server"
         applied = entry is not None and node.fields.get("last_applied") == index
         now = self._applies(node, index, entry, several) if applied else ""
