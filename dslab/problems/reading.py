@@ -70,7 +70,9 @@ def items_in(answer: Any) -> Any:
     if isinstance(answer, str):
         text = answer.strip("[](){}. ")
         return [item.strip("'\" ") for item in (text.split(",") if "," in text else text.split()) if item]
-    return answer if isinstance(answer, Collection) else [] if answer is None else [answer]
+    if answer is None:
+        return []
+    return answer if isinstance(answer, Collection) else [answer]
 
 
 def spoken_items_in(answer: Any) -> Any:
@@ -117,9 +119,9 @@ def _read_list(answer: Any, sample: Collection[Any], prompt: str) -> Any:
     items: list[Any] = []
     for item in spoken_items_in(answer):
         text = item if isinstance(item, str) else ""
-        if has_numbers and (ends := re.fullmatch(r"(\d{1,4})-(\d{1,4})", text)) and int(ends[1]) < int(ends[2]):
+        if has_numbers and (numbers := _range_in(text)):
             is_interval = len(sample) == 2 and isinstance(sample, list | tuple)
-            items += map(int, ends.groups()) if is_interval else range(int(ends[1]), int(ends[2]) + 1)
+            items += [numbers[0], numbers[-1]] if is_interval else numbers
         elif letters and text.isalpha() and (text.isupper() or set(text.casefold()) <= letters):
             items += text
         else:
@@ -129,6 +131,15 @@ def _read_list(answer: Any, sample: Collection[Any], prompt: str) -> Any:
     if sample:
         items = [_read_item(item, next(iter(sample)), prompt) for item in items]
     return frozenset(map(_hashable, items)) if isinstance(answer, set | frozenset) else items
+
+
+def _range_in(text: str) -> range | None:
+    """Read "15-18" as the numbers from 15 to 18."""
+    ends = re.fullmatch(r"(\d{1,4})-(\d{1,4})", text)
+    if not ends:
+        return None
+    first, last = map(int, ends.groups())
+    return range(first, last + 1) if first < last else None
 
 
 def _read_item(item: Any, sample: Any, prompt: str) -> Any:
@@ -143,22 +154,29 @@ def _hashable(item: Any) -> Any:
 
 def _read_number(answer: str, sample: float, prompt: str) -> Any:
     """Read a number with the prompt's own unit, with the noun that the prompt counts, or after a label like "step"."""
-    prompt, text = prompt.casefold(), answer.casefold().replace("−", "-").strip().removesuffix(".")
+    prompt = prompt.casefold()
+    text = answer.casefold().replace("−", "-").strip().removesuffix(".")
     text = re.sub(r"[a-z]+", lambda word: str(_COUNTS.index(word[0])) if word[0] in _COUNTS else word[0], text)
-    labels = [*re.findall(_LABELS, prompt), *(f"{letter} ?=" for letter in re.findall(r"\b[b-z]\b", prompt))]
-    labels += ["v"] if "version" in prompt else []
-    found = re.fullmatch(rf"(?:{'|'.join(['only', *labels])})? ?(€?)({_NUMBER}) ?(\D*)", text)
+    labels = ["only", *re.findall(_LABELS, prompt)]
+    labels += [f"{variable} ?=" for variable in re.findall(r"\b[b-z]\b", prompt)]
+    if "version" in prompt:
+        labels.append("v")
+    any_label = "|".join(labels)
+    found = re.fullmatch(rf"(?:{any_label})? ?(?P<currency>€?)(?P<digits>{_NUMBER}) ?(?P<words>\D*)", text)
     if not found:
         return plain(answer) if is_number(answer) else answer
-    digits, words = found[2].replace(",", ""), found[1] + found[3]
-    number, unit = float(digits) if "." in digits else int(digits), unit_in(words)
+    digits = found["digits"].replace(",", "")
+    words = found["currency"] + found["words"]
+    number = float(digits) if "." in digits else int(digits)
+    unit = unit_in(words)
     if unit == "in per cent" and not unit_in(prompt) and 0 < sample < 1:
         number /= 100
     elif unit and unit != unit_in(prompt):
         return answer
     rest = re.sub(_UNITS.get(unit, ""), "", words).strip()
     counted = re.search(r"(?<=nearest )\w+|(?<!\d )\b[a-z-]{3,}s\b", prompt)
-    return number if not rest or (counted and rest.removesuffix("s") == counted[0].removesuffix("s")) else answer
+    is_counted_noun = counted is not None and rest.removesuffix("s") == counted[0].removesuffix("s")
+    return number if not rest or is_counted_noun else answer
 
 
 def with_example(prompt: str, sample: Any) -> str:
@@ -169,8 +187,12 @@ def with_example(prompt: str, sample: Any) -> str:
         return f"{prompt}, as in [{quoted[0]}, ...]"
     items = list(sample) or [""]
     is_record = is_number(items[0]) != is_number(items[-1])  # such as [3, "n1"]
-    first, last = (items[0], items[-1]) if is_record else [min(items, key=repr)] * 2
-    return f"{prompt}, like [{_examples_of(first)[0]}, {_examples_of(last)[1]}]"
+    if is_record:
+        first, _ = _examples_of(items[0])
+        _, second = _examples_of(items[-1])
+    else:
+        first, second = _examples_of(min(items, key=repr))  # a set's own order differs from run to run
+    return f"{prompt}, like [{first}, {second}]"
 
 
 def _examples_of(item: Any) -> tuple[str, str]:

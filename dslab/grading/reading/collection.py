@@ -64,24 +64,38 @@ class Collection(NamedTuple):
                 yield Doubt("versions", detail=detail)
 
 
+class _Upload(NamedTuple):
+    """What all files of one upload share. `stamp` is the student's name, number and time, as the platform has them."""
+
+    folder: PurePath
+    platform: str
+    stamp: tuple[str, ...]
+
+
+def _upload_of(place: PurePath) -> _Upload | None:
+    shared, _ = split_upload(place.name)
+    if not shared:
+        return None
+    platform, *stamp = shared
+    return _Upload(place.parent, platform, tuple(stamp))
+
+
 class _Download:
     """One folder or zip file, and where its hand-ins lie. In these paths, a zip file counts as a folder."""
 
     def __init__(self, root: Path, hand_ins: Sequence[Found]) -> None:
-        places = ((_place_of(found, root), found) for found in hand_ins)
-        self.root, self.places = root, {place: found for place, found in places if root in place.parents}
+        self.root = root
+        by_place = {_place_of(found, root): found for found in hand_ins}
+        self.places = {place: found for place, found in by_place.items() if root in place.parents}
         self.students: dict[PurePath, set[Owner]] = defaultdict(set)  # by folder, whose hand-ins are below it
         for place, found in self.places.items():
             for folder in place.parents:
                 self.students[folder].add(found.owner or (found.name,))
         self.files = {file.place: file for file in self._files_in(root) if not self._is_handed_in(file.place)}
-        self.code = {
-            place
-            for code in code_beside(list(filter(is_notebook, self.places)), self.files).values()
-            for place in code.values()
-        }
-        self.uploads = {(place.parent, upload) for place in self.places if (upload := split_upload(place.name)[0])}
-        self.platforms = {(folder, upload[0]) for folder, upload in self.uploads}
+        notebooks = list(filter(is_notebook, self.places))
+        self.code = {place for code in code_beside(notebooks, self.files).values() for place in code.values()}
+        self.uploads = set(filter(None, map(_upload_of, self.places)))
+        self.platforms = {(upload.folder, upload.platform) for upload in self.uploads}
 
     def _files_in(self, path: Path) -> Iterator[Found]:
         """Yield the files below a folder or in a zip, apart from hidden ones and dslab's own."""
@@ -117,14 +131,15 @@ class _Download:
             for folder in place.parents
             if self.root in folder.parents
         )
-        in_upload = (place.parent, split_upload(place.name)[0]) in self.uploads
+        in_upload = _upload_of(place) in self.uploads
         return place.name in _PACKING_LISTS or ((in_own_folder or in_upload) and not is_zip(place))
 
     def may_be_a_hand_in(self, place: PurePath, roster: Roster | None) -> bool:
         """Tell whether somebody may have handed in this file instead of their work."""
         # Other files can look like uploads, as "marks_2026_10_30.csv" does, so a download is known by its hand-ins.
-        if (upload := split_upload(place.name)[0]) and (not self.places or (place.parent, upload[0]) in self.platforms):
-            return (place.parent, upload) not in self.uploads
+        upload = _upload_of(place)
+        if upload and (not self.places or (upload.folder, upload.platform) in self.platforms):
+            return upload not in self.uploads
         if is_notebook(place) or is_zip(place):  # the grader has seen it, and has left it out as a copy
             return False
         if roster and roster.find([_stem(place)]):
@@ -161,7 +176,7 @@ def collect(paths: Sequence[Path], hand_ins: Sequence[Found], roster: Roster | N
         roster: the class, if it is known. A file of any type that is named after a student is then their hand-in.
     """
     taken = {part.casefold() for found in hand_ins for part in found.name.split("/")}
-    wrong: dict[object, Found] = {}  # one for each upload or name
+    wrong: dict[_Upload | str, Found] = {}  # one for each upload or name
     singles = [path for path in paths if not (is_zip(path) or os.path.isdir(path))]  # noqa: PTH112 - never raises
     ignored = []
     for root in (path for path in paths if path not in singles):
@@ -169,11 +184,13 @@ def collect(paths: Sequence[Path], hand_ins: Sequence[Found], roster: Roster | N
         for place in sorted(download.files):  # Blackboard's receipt sorts first, so any other file takes its place
             if any(is_same(Path(place), given) for given in singles) or download.comes_with_a_hand_in(place):
                 continue
-            file, path = download.files[place], (place.relative_to(root) if root in place.parents else place).as_posix()
+            file = download.files[place]
+            path = (place.relative_to(root) if root in place.parents else place).as_posix()
+            name = _stem(place).casefold()
             is_likely = download.may_be_a_hand_in(place, roster)
-            if is_likely and (upload := split_upload(place.name)[0]):
-                wrong[place.parent, upload] = replace(file, name=path, problem=_why_not_graded(file))
-            elif is_likely and (name := _stem(place).casefold()) not in taken:
+            if is_likely and (upload := _upload_of(place)):
+                wrong[upload] = replace(file, name=path, problem=_why_not_graded(file))
+            elif is_likely and name not in taken:
                 wrong[name] = replace(file, name=_stem(place), problem=_why_not_graded(file))
                 taken.add(name)
             elif place not in download.code:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
+from typing import NamedTuple
 
 from dslab.authoring.worked import misconceptions
 from dslab.check.exercises.feedback import CheckFailed
@@ -18,9 +19,17 @@ from dslab.widgets import Prediction
 _SURE = "3"  # the highest confidence of a prediction
 
 
+class _Judged(NamedTuple):
+    """An answer's row, and what all spellings of that answer share."""
+
+    meaning: object
+    row: Row
+
+
 def result_of(entry: Entry, answers: Sequence[Answers]) -> Result | None:
     """Tally one set of answers per student. Return None if too few have answered."""
-    key, wrong_but_sure = entry.key, 0
+    key = entry.key
+    wrong_but_sure = 0
     if isinstance(key, Problem):
         tallies = [_tally_blank(key, name, answers) for name in key.blanks]
     else:
@@ -49,11 +58,12 @@ def _tally_blank(problem: Problem, name: str, answers: Sequence[Answers]) -> Tal
     spellings: dict[object, Counter[Row]] = defaultdict(Counter)
     for stored, count in Counter(_stored(problem, name, own) for own in answers).items():
         if judged := _judge(blank, name, stored):
-            spellings[judged[0]][judged[1]] += count
+            spellings[judged.meaning][judged.row] += count
     counts: Counter[Row] = Counter()
     for rows in spellings.values():
-        row = min(rows, key=lambda row: (-rows[row], row.label))
-        counts[row if row.is_foreseen or rows.total() >= FEWEST_ALIKE else Row()] += rows.total()
+        commonest = min(rows, key=lambda row: (-rows[row], row.label))
+        is_shown = commonest.is_foreseen or rows.total() >= FEWEST_ALIKE
+        counts[commonest if is_shown else Row()] += rows.total()
     order = sorted(counts, key=lambda row: (not row.label, -counts[row], row.label))
     # The right answer is shown even if nobody gave it.
     return Tally(blank.prompt, {row: counts[row] for row in [*order, _right_row(blank)]})
@@ -61,9 +71,10 @@ def _tally_blank(problem: Problem, name: str, answers: Sequence[Answers]) -> Tal
 
 def _stored(problem: Problem, name: str, answers: Answers) -> str | bool | None:
     """Return a student's answer to a blank. Their cell may be from before a true-or-false blank was turned round."""
-    if name in answers or (former := problem.opposites.get(name)) not in answers:
+    former = problem.opposites.get(name)
+    if name in answers or former is None or former not in answers:
         return answers.get(name)
-    value = plain(read_literal(answers[str(former)]))
+    value = plain(read_literal(answers[former]))
     return repr(not value) if isinstance(value, bool) else None
 
 
@@ -77,8 +88,8 @@ def _option(blank: Choice, option: str) -> str:
     return f"{blank.spellings[option]}. {option}" if blank.text else option
 
 
-def _judge(blank: Blank, name: str, stored: str | bool | None) -> tuple[object, Row] | None:
-    """Return what all spellings of an answer share, and its row; None if the key cannot read it."""
+def _judge(blank: Blank, name: str, stored: str | bool | None) -> _Judged | None:
+    """Return None if the key cannot read the answer."""
     answer = read_literal(stored) if blank.is_data else ...
     verdict = blank.result(name, answer)
     if stored is True or verdict is True:
@@ -90,7 +101,7 @@ def _judge(blank: Blank, name: str, stored: str | bool | None) -> tuple[object, 
     elif isinstance(blank, Value):
         meant, is_foreseen = blank.as_meant(answer)
         row = Row(quote(meant), why=verdict.question, is_foreseen=is_foreseen)
-        return (row if is_foreseen else plain(meant)), row
+        return _Judged(meaning=row if is_foreseen else plain(meant), row=row)
     elif isinstance(blank, Choice):
         chosen = sorted(set(blank.chosen(answer)))
         if len(chosen) == 1:
@@ -99,6 +110,7 @@ def _judge(blank: Blank, name: str, stored: str | bool | None) -> tuple[object, 
             letters = sorted(blank.spellings[option] for option in chosen)
             row = Row(quote(letters), why=verdict.question, is_foreseen=False)
     else:  # proofs are grouped by their first fault, in the key's words
-        fault = " ".join(str(verdict).partition("\n\n")[0].removeprefix(f"{name}: ").split())
+        first_paragraph, _, _ = str(verdict).partition("\n\n")
+        fault = " ".join(first_paragraph.removeprefix(f"{name}: ").split())
         row = Row(fault.removesuffix("."), why=verdict.question)
-    return row, row
+    return _Judged(meaning=row, row=row)
