@@ -23,8 +23,9 @@ def files_beside(source: Source) -> Beside:
     Raises:
         BuildError: an exercise uses a file that is neither listed nor hidden, or the files cannot be read.
     """
-    notebooks, place = folder_of(source.path), notebook_place(source.path)
-    folder, prefix = notebooks / place.parent, Path("notebooks", place.parent).as_posix() + "/"
+    subfolder = notebook_place(source.path).parent
+    folder = folder_of(source.path) / subfolder
+    prefix = Path("notebooks", subfolder).as_posix() + "/"  # the list's lines begin at the course folder
     notebook = hand_in_of(instructor_notebook(source))
     named = named_files(folder, [cell.source for cell in notebook.cells])
     of_the_course = [name for name in named if COURSE_FILES.fullmatch(prefix + name)]

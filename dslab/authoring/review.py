@@ -48,21 +48,21 @@ def review_data_of(folder: Path) -> str | None:
         place = notebook_place(path).as_posix()
         title = title_of(source.cells[0]) if source.cells else ""
         lessons[source.name] = {"title": title or source.name, "place": place, "cell": "", "summary": ""}
-        numbers: dict[str, str] = {}
+        lesson_of: dict[str, str] = {}  # by cell
         for part in parts_of(source) if course.has_parts(path) else ():
             summary = _html(summary_of(part.cells))
             lesson = {"title": part.heading, "place": place, "cell": part.cells[0].name, "summary": summary}
             lessons[part.number] = lesson
-            numbers |= {cell.name: part.number for cell in part.cells}
+            lesson_of |= {cell.name: part.number for cell in part.cells}
         for cells in summarised_lessons(source):
             key = f"{source.name}#{cells[0].name}"
             heading = f"{title_of(cells[0])} (workshop)"
             summary = _html(summary_of(cells))
             lessons[key] = {"title": heading, "place": place, "cell": cells[0].name, "summary": summary}
-            numbers |= {cell.name: key for cell in cells}
+            lesson_of |= {cell.name: key for cell in cells}
         for name, question in _questions_in(source):
             if name not in left_out:
-                questions.setdefault(name, {"lesson": numbers.get(name, source.name), **question})
+                questions.setdefault(name, {"lesson": lesson_of.get(name, source.name), **question})
     return json.dumps({"lessons": lessons, "questions": questions}, indent=1, ensure_ascii=False) + "\n"
 
 

@@ -22,9 +22,9 @@ def decode(data: bytes) -> Decoded:
     """
     # Valid UTF-8 needs no guess. Zero bytes are valid too, but they mean UTF-16 or a binary file.
     if b"\0" not in data:
-        unicode = "utf-8-sig" if data.startswith(BOM_UTF8) else "utf-8"
+        utf8 = "utf-8-sig" if data.startswith(BOM_UTF8) else "utf-8"
         with suppress(UnicodeDecodeError):
-            return Decoded(data.decode(unicode), unicode)
+            return Decoded(data.decode(utf8), utf8)
 
     import chardet  # here, because a student's Python may lack it
 

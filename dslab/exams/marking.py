@@ -30,7 +30,7 @@ from dslab.exams.question import POINTS
 from dslab.exams.scoring import read_answer, share
 from dslab.exams.typed import ABSENT, is_table, typed_rows
 from dslab.exams.written_sources import Problem
-from dslab.grading.attempts import note_contents
+from dslab.grading.attempts import as_entries, note_contents
 from dslab.grading.cli import collect_class, outcome_text
 from dslab.grading.download import Download
 from dslab.grading.reading.discovery import Found, find_hand_ins
@@ -176,7 +176,7 @@ class Marking:
     def take_in(self, about: Mapping[str, Submission]) -> None:
         """Notes what the platform says of each hand-in."""
         self.about = about
-        self.origins = origins([{"name": name, **known} for name, known in about.items()])
+        self.origins = origins(as_entries(about))
 
     def _owner(self, name: str, entry: Data) -> str:
         """What a hand-in is called in the reports: by its student, if its own name does not tell who that is.
@@ -290,7 +290,8 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
         ExamError, GradebookError: such a table has to be corrected.
         OutputError: `out` is one of the `inputs`, belongs to something else, or can't be written.
     """
-    about, reader = described(found), Reader(None, found)
+    about = described(found)
+    reader = Reader(None, found)
     marking = Marking(folder, about)
 
     def results(reports: Output) -> Iterator[Result]:

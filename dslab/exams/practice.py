@@ -107,7 +107,8 @@ def _unavailable() -> tuple[str, ...]:
 
 def weak_topics(folder: Path) -> dict[str, str]:
     """Return a student's weak topics, the weakest first, each with the part or workshop that teaches it."""
-    syllabus, by_topic = read_syllabus(folder), scores.topic_scores(folder)
+    syllabus = read_syllabus(folder)
+    by_topic = scores.topic_scores(folder)
     offered = [topic for topic in syllabus.practised if topic not in _unavailable()]
     weak = [topic for topic in offered if by_topic.get(topic, 100) < scores.WEAK_BELOW]
     return {topic: _taught_in(topic, syllabus) for topic in sorted(weak, key=by_topic.__getitem__)}

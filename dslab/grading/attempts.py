@@ -25,6 +25,11 @@ from dslab.services.confined import MachineError
 _OTHERS_NUMBERS = re.compile(r"_\d+_(?:assignsubmission|\d{3,})_")
 
 
+def as_entries(about: Mapping[str, Submission]) -> list[dict[str, Any]]:
+    """Return what is known of the hand-ins in the form of results.json, where each has its name."""
+    return [{"name": name, **known} for name, known in about.items()]
+
+
 def note_contents(found: Sequence[Found], about: Mapping[str, Submission], reader: Reader) -> None:
     """Add each hand-in's fingerprint to `about`."""
     for hand_in in found:
@@ -55,23 +60,27 @@ class Keeper:
     """
 
     def __init__(self, out: Output, kept: KeptAttempts, before: Sequence[Mapping[str, Any]]) -> None:
-        self._out, self._kept = out, kept
+        self._out = out
+        self._kept = kept
         self._by_name = {attempt.name: attempt for attempt in kept.attempts}
         self._by_file = {attempt.file: attempt for attempt in kept.attempts}
         self._results = {old["name"]: old for old in before if old["name"] not in self._by_name}
 
     def take_in(self, found: Sequence[Found], about: Mapping[str, Submission], reader: Reader) -> dict[str, Attempt]:
         """Keep the hand-ins that come from a platform, and return their attempts by their names in the download."""
-        sources = origins([{"name": name, **known} for name, known in about.items()])
+        sources = origins(as_entries(about))
         attempts: dict[str, Attempt] = {}
-        for hand_in in (hand_in for hand_in in found if sources[hand_in.name].platform):
+        for hand_in in found:
+            origin = sources[hand_in.name]
+            if not origin.platform:
+                continue
             with suppress(MachineError):  # grading will say so
                 copy = copy_of(hand_in, reader)
                 known = about[hand_in.name] | {"content": copy.content}
-                attempt = self._attempt(hand_in.name, sources[hand_in.name], known)
+                attempt = self._attempt(hand_in.name, origin, known)
                 attempts[hand_in.name] = attempt
                 self._write(attempt, copy)
-                self._follow_renaming(hand_in.name, sources[hand_in.name])
+                self._follow_renaming(hand_in.name, origin)
         if attempts:
             self._note_download([hand_in for hand_in in found if hand_in.name in attempts], list(attempts.values()))
         return attempts
@@ -79,15 +88,23 @@ class Keeper:
     def _attempt(self, name: str, origin: Origin, about: Submission) -> Attempt:
         """Return the attempt with these answers, which is new unless the student has uploaded them before."""
         # Gradescope's groups can change, and the others may write a student's name anew.
-        uploads = {"gradescope": name, "canvas": _split_at_number(name, origin)[1] or name}
-        upload = uploads.get(origin.platform, origin.student)
-        file = hashlib.sha256(ascii((upload, str(origin.time), about["content"])).encode()).hexdigest()[:16]
+        if origin.platform == "gradescope":
+            upload = name
+        elif origin.platform == "canvas":
+            _, from_number_on = _split_at_number(name, origin)
+            upload = from_number_on or name
+        else:
+            upload = origin.student
+        identity = (upload, str(origin.time), about["content"])
+        file = hashlib.sha256(ascii(identity).encode()).hexdigest()[:16]
         if file not in self._by_file:
             old = self._results.get(name)
             is_other = old is not None and old.get("content") != about["content"] and not former_fingerprint(old, about)
             own_name = later_name(name, code_for(file)) if is_other or name in self._by_name else name
-            self._by_file[file] = self._by_name[own_name] = Attempt(own_name, about, file)
-            self._kept.attempts.append(self._by_file[file])
+            attempt = Attempt(own_name, about, file)
+            self._by_file[file] = attempt
+            self._by_name[own_name] = attempt
+            self._kept.attempts.append(attempt)
         self._by_file[file].about = about
         return self._by_file[file]
 
@@ -126,6 +143,7 @@ class Keeper:
             attempt.downloads = sorted({*attempt.downloads, code})
 
     def _saved(self, path: Path) -> float:
+        """Return when a download was made. A zip keeps the time at which it was first seen, even if it is copied."""
         path = next(above for above in (path, *path.parents) if above.exists())  # it may lie in a zip
         modified = path.stat().st_mtime
         if not path.is_file() or path.suffix.lower() != ".zip":

@@ -115,7 +115,8 @@ def _with_last_value_judged(check: str) -> str:
     lines = check.split("\n")
     if not statements or not isinstance(statements[-1], ast.Expr):
         return check
-    row, column = statements[-1].lineno - 1, statements[-1].col_offset
+    row = statements[-1].lineno - 1
+    column = statements[-1].col_offset
     if lines[row].lstrip().startswith(("%", "!")):
         return check
     line = lines[row].encode()  # the column counts bytes

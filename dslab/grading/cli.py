@@ -210,7 +210,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     about = described(found)
     with reports_folder(options.out, assignment.name, inputs=inputs) as out:
         check_reports(out, [one.name for one in found], "junit/{}.xml", "finished/{}.json")
-        downloaded, reader = found, Reader(assignment, found, beside.public)
+        downloaded = found
+        reader = Reader(assignment, found, beside.public)
         if download:
             download.refuse_other_work(assignment, found, out)
             found = download.with_attempts(found, about, reader, out)

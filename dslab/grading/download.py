@@ -8,7 +8,7 @@ from contextlib import suppress
 from typing import Any, cast
 
 from dslab.common.outputs import Output, OutputError
-from dslab.grading.attempts import Keeper, found_in, note_contents
+from dslab.grading.attempts import Keeper, as_entries, found_in, note_contents
 from dslab.grading.reading.discovery import Found
 from dslab.grading.reading.hand_in_file import HandInError, notebook_of
 from dslab.grading.reading.handed_in import Reader
@@ -62,8 +62,9 @@ class Download:
 
         No attempt counts as kept until `compare` or `refuse_partial` has accepted the download.
         """
-        self._before, self._attempts = earlier_hand_ins(out.path), read_attempts(out.path)
-        self._find_absent(self._before, _as_entries(about))  # it refuses another assignment's download
+        self._before = earlier_hand_ins(out.path)
+        self._attempts = read_attempts(out.path)
+        self._find_absent(self._before, as_entries(about))  # it refuses another assignment's download
         for new in found:
             with suppress(HandInError):
                 about[new.name]["digest"] = hashlib.sha256(new.read()).hexdigest()[:16]
@@ -74,7 +75,7 @@ class Download:
             del about[name]
         about |= {attempt.name: attempt.about for attempt in present.values()}
         earlier = [{"name": attempt.name, "is_kept": True, **attempt.about} for attempt in self._attempts.attempts]
-        for old in self._find_absent(earlier, _as_entries(about)):
+        for old in self._find_absent(earlier, as_entries(about)):
             about[old["name"]] = cast("Submission", _submission_of(old) | {"absent": True})
         kept = [found_in(out.path, attempt) for attempt in self._attempts.attempts if attempt.name in about]
         return sorted([*others, *kept], key=lambda hand_in: hand_in.name)
@@ -85,9 +86,9 @@ class Download:
 
     def compare(self, assignment: Assignment, about: Mapping[str, Submission], out: Output, again: bool) -> None:
         """Finds which results to keep. Raises OutputError before it changes any."""
-        for old, result in self._absent(_as_entries(about), out):
+        for old, result in self._absent(as_entries(about), out):
             self._keep(old, result)
-        sources = origins([*_as_entries(about), *(result["json"] for result in self.kept)])
+        sources = origins([*as_entries(about), *(result["json"] for result in self.kept)])
         present = {sources[name].student for name in about if "absent" not in about[name]}
         self.is_whole_class = all(origin.student in present for origin in sources.values())
         for place, result in enumerate(self.kept):
@@ -131,9 +132,7 @@ class Download:
         if "problem" in old and "absent" not in old and not (result and "problem" in result["json"]):
             result = result_for(cast("Entry", old))  # the journal has no unreadable files
         if result:
-            self.kept.append(
-                result | {"json": cast("Entry", {**result["json"], **_submission_of(old), "absent": True})}
-            )
+            self.kept.append(_as_absent(result, old))
         elif "points" not in old:
             self.waiting.append(old)
         else:
@@ -150,12 +149,13 @@ class Download:
         self._save_attempts(out)
 
 
-def _as_entries(about: Mapping[str, Submission]) -> list[Data]:
-    return [{"name": name, **known} for name, known in about.items()]
-
-
 def _submission_of(hand_in: Mapping[str, Any]) -> Data:
     return {part: hand_in[part] for part in Submission.__annotations__ if part in hand_in}
+
+
+def _as_absent(result: Result, hand_in: Mapping[str, Any]) -> Result:
+    """Returns the result for a hand-in that the download lacks, with what the platform said about it before."""
+    return result | {"json": cast("Entry", {**result["json"], **_submission_of(hand_in), "absent": True})}
 
 
 def _fits(hand_in: Entry, assignment: Assignment) -> bool:
@@ -167,7 +167,7 @@ def _without_points(hand_in: Entry, assignment: Assignment) -> Result:
     """Returns the result of an earlier attempt that cannot be graded with the new checks."""
     why = f"it had {points_text(hand_in['points'])} points before the checks changed, but its file was not kept"
     result = unreadable(assignment, hand_in["name"], hand_in.get("problem", why))
-    return result | {"json": cast("Entry", {**result["json"], **_submission_of(hand_in), "absent": True})}
+    return _as_absent(result, hand_in)
 
 
 def _refuse_other_work(assignment: Assignment, found: Sequence[Found], before: Sequence[Data]) -> None:

@@ -34,7 +34,8 @@ def _students(settled: Settled, questions: Questions) -> Rows:
         cells = [lacking if points.get(name, "") is None else points.get(name, "") for name in questions]
         if isinstance(mark, Final):
             rows = rows_of(hand_in)
-            other, penalty = (total(row.points for row in rows if row.kind == kind) for kind in (ADJUSTMENT, PENALTY))
+            other = total(row.points for row in rows if row.kind == ADJUSTMENT)
+            penalty = total(row.points for row in rows if row.kind == PENALTY)
             yield [*who, mark.points, *cells, other or "", penalty or ""]
         elif isinstance(mark, Held):
             yield [*who, "held", *cells, "", ""]

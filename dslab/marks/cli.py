@@ -293,7 +293,7 @@ def main(argv: Sequence[str] | None = None, complete: Callable[[argparse.Namespa
         if complete:
             complete(options)
         upload, archives, page, settled, _, lines, caution = run(options)
-        waiting = read_results(options.reports)[2]
+        _, _, waiting = read_results(options.reports)
     except (GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2

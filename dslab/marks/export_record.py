@@ -209,7 +209,8 @@ class Export:
     def on_remembered(self, rules: Kept, base: Path) -> list[Doubt]:
         """Returns a note with the lines for a semester file in the folder `base`, if there are such rules."""
         def path_of(table: dict[str, str]) -> str:
-            source, copy = self.folder / table["source"], self.folder / table["copy"]
+            source = self.folder / table["source"]
+            copy = self.folder / table["copy"]
             return _relative(source if fingerprint(source) == fingerprint(copy) else copy, base)
 
         found = {self._source(path) for path in marks_files_in(self.folder)} if self.finds_marks else set()

@@ -155,10 +155,14 @@ def _downloads(settled: Settled | None) -> Iterator[Data]:
 def _distribution(rows: HandIns) -> list[Data]:
     """Returns how many final marks lie in each fifth of the maximum."""
     final = [row for row in rows if row["state"] == "final" and row.get("max_points")]
-    fifths = Counter(min(_BINS - 1, int(_BINS * row["total"] / row["max_points"] + 1e-9)) for row in final)
+    if len(final) < SMALLEST_CLASS:
+        return []
+    fifths: Counter[int] = Counter()
+    for row in final:
+        fifth = int(_BINS * row["total"] / row["max_points"] + 1e-9)  # rounding must not push a mark below a boundary
+        fifths[min(fifth, _BINS - 1)] += 1
     width = 100 // _BINS
-    bins = [{"from": place * width, "to": (place + 1) * width, "count": fifths[place]} for place in range(_BINS)]
-    return bins if len(final) >= SMALLEST_CLASS else []
+    return [{"from": place * width, "to": (place + 1) * width, "count": fifths[place]} for place in range(_BINS)]
 
 
 def _reasons_without_class(rows: Sequence[Data], doubts: Doubts) -> list[Reason]:

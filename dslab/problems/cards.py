@@ -70,7 +70,8 @@ def _record_attempts(problem_id: str, record_name: str, attempts: Answers, resul
         note_answers(record_name, attempts)
     wrong = {name: attempt for name, attempt in attempts.items() if results[name] is not True}
     if wrong:
-        note_mistake(problem_id, attempt=f"{crc32(ascii(wrong).encode()):08x}")
+        checksum = crc32(ascii(wrong).encode())
+        note_mistake(problem_id, attempt=f"{checksum:08x}")
 
 
 def _attempts(problem: Problem, answers: Mapping[str, Any], results: Mapping[str, Result]) -> Answers:

@@ -259,6 +259,11 @@ def _texts_in(files: dict[str, bytes]) -> Iterator[tuple[str, bytes]]:
             yield from ((name, text) for _, text in members_of(data))
 
 
+def _refuse(faults: Sequence[str]) -> None:
+    if faults:
+        raise ReleaseError("\n  ".join(["not released:", *faults]))
+
+
 def _refuse_neighbours_secrets(path: Path, files: dict[str, bytes]) -> None:
     """Raises ReleaseError if one of these files quotes a secret of another assignment in the same folder."""
     others = sorted(set(path.parent.glob("*.ipynb")) - {path}) if files else []
@@ -285,8 +290,7 @@ def release(path: Path, folder: Path) -> list[str]:
     notebook, beside = _read(path)
     listed = listed_beside(path)
     files = read_files(path.parent, [name for name in listed.files if name != list_beside(path).name])
-    if faults := list(unsafe_files(path, files, listed.by_own_line)):
-        raise ReleaseError("\n  ".join(["not released:", *faults]))
+    _refuse(list(unsafe_files(path, files, listed.by_own_line)))
     made = student_version(notebook, list(_texts_in(files)))
     _refuse_neighbours_secrets(path, {name: data for name, data in files.items() if name not in listed.by_own_line})
     target = folder / path.name
@@ -295,8 +299,7 @@ def release(path: Path, folder: Path) -> list[str]:
     lines = [cell | {"source": cell["source"].splitlines(keepends=True)} for cell in made["cells"]]
     text = json.dumps(made | {"cells": lines}, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
     everything = files | {path.name: text.encode("utf-8")}
-    if faults := [*dead_links(path, everything), *left_from_earlier(path, folder, everything)]:
-        raise ReleaseError("\n  ".join(["not released:", *faults]))
+    _refuse([*dead_links(path, everything), *left_from_earlier(path, folder, everything)])
     faults, remarks = try_assignment(notebook, beside)
     if faults:
         unlisted = find_unlisted(path.parent, hand_in_of(notebook).cells, dict(beside.files))

@@ -92,11 +92,8 @@ def _judge_field(blank: Blank, name: str, text: str) -> Result:
         return WrongFormError("Write your answer there.")
     as_words = blank.result(name, text)
     as_literal = blank.result(name, read_literal(text))
-    if as_words is True or as_literal is False:
-        return as_words
-    if isinstance(as_literal, WrongFormError):
-        return as_words
-    return as_literal
+    is_no_usable_literal = as_literal is False or isinstance(as_literal, WrongFormError)
+    return as_words if as_words is True or is_no_usable_literal else as_literal
 
 
 class FreshQuestion(NamedTuple):

@@ -84,7 +84,8 @@ def _save_decisions(course: Class, folder: Path) -> Iterator[str]:
 def _run(file: Path, folder: Path) -> None:
     """Nothing is written until all is read, and the record of the run comes last."""
     plan = read_plan(file)
-    inputs, course = _inputs(plan, file, folder), Class(plan.section, plan.folders, folder)
+    inputs = _inputs(plan, file, folder)
+    course = Class(plan.section, plan.folders, folder)
     scores = read_scores(plan, course)
     scores.doubts[""].extend(find_slips(plan, course, scores))
     marks = {row: mark_of(plan, {work: ones[row] for work, ones in scores.of.items()}, scores.bonuses.get(row, ()))

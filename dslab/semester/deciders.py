@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from dslab.marks.decisions.decider import Decider, upgrade_from
 from dslab.marks.decisions.sheet import FILE, RECORD, Sheet
 from dslab.marks.export_record import Export
+from dslab.marks.holds.doubt_kinds import TOTAL
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.identity.history import History
 from dslab.marks.platforms.headings import key
@@ -24,7 +25,7 @@ def for_reports(source: Source, work: Work, course: Class, people: People, expor
     course.sheets[source.path.resolve()] = sheet
     export.sheet = sheet
     upgrade = None if sheet.has_record else upgrade_from(export.last, people, _confirmed(source, course, people))
-    name = _name_in_sheet(source, work) if course.is_shared(source.path) else ""
+    name = name_in_sheet(source, work) if course.is_shared(source.path) else ""
     return Decider(sheet, name, people, export.history, upgrade)
 
 
@@ -33,15 +34,18 @@ def for_table(source: Source, work: Work, course: Class, people: People) -> Deci
     path = source.section.folder / FILE
     if path not in course.sheets:
         course.sheets[path] = Sheet(path, course.out and course.out / RECORD)
-    sheet, history = course.sheets[path], History()
+    sheet = course.sheets[path]
+    history = History()
     history.add_class(course.ever_listed())
     has_earlier_marks = bool(course.out and (course.out / LAST_RUN).exists())
-    is_old = not sheet.has_record and (has_earlier_marks or (bool(source.confirmations) and not path.exists()))
+    has_only_confirm_lines = bool(source.confirmations) and not path.exists()
+    is_old = not sheet.has_record and (has_earlier_marks or has_only_confirm_lines)
     upgrade = upgrade_from({}, people, _confirmed(source, course, people)) if is_old else None
-    return Decider(sheet, _name_in_sheet(source, work), people, history, upgrade)
+    return Decider(sheet, name_in_sheet(source, work), people, history, upgrade)
 
 
-def _name_in_sheet(source: Source, work: Work) -> str:
+def name_in_sheet(source: Source, work: Work) -> str:
+    """Return the work's name, followed by the part's if it has several."""
     return work.name if len(work.sources) == 1 else f"{work.name}, {source.name}"
 
 
@@ -57,8 +61,11 @@ def on_confirm_lines(source: Source, decider: Decider) -> Iterator[Doubt]:
     kinds = sorted({line.kind for line in source.confirmations if line.kind != "canvas-late" or line.students})
     if kinds:
         lines = ", ".join(f"`confirm.{kind}`" for kind in kinds)
-        said = f"{FILE} takes the place of {lines}, which you can delete once `semester` has run."
-        yield Doubt("rule", (), said if decider.upgrade else f"{lines}: no longer read; decide in {FILE} instead.")
+        if decider.upgrade:
+            detail = f"{FILE} takes the place of {lines}, which you can delete once `semester` has run."
+        else:
+            detail = f"{lines}: no longer read; decide in {FILE} instead."
+        yield Doubt("rule", (), detail)
 
 
 def check_works(plan: Plan, course: Class) -> None:
@@ -67,11 +74,17 @@ def check_works(plan: Plan, course: Class) -> None:
     for work in plan.sittings:
         for source in work.sources:
             place = source.section.folder / FILE if "table" in source.section else source.path.resolve()
-            names[place].add(_name_in_sheet(source, work))
+            names[place].add(name_in_sheet(source, work))
     for place, sheet in course.sheets.items():
-        known = set(map(key, names[place])) | ({""} if len(names[place]) == 1 else set())
         is_shared = place.name == FILE or len(names[place]) > 1
-        for row in sheet.rows if is_shared else ():
-            if row["decision"] and key(row["work"]) not in known and (row["work"] or key(row["question"]) == "total"):
+        if not is_shared:
+            continue
+        known = set(map(key, names[place]))
+        if len(names[place]) == 1:
+            known.add("")
+        for row in sheet.rows:
+            # A decision about an attempt may be for all work in the folder, whereas a total cannot.
+            needs_work = row["work"] or key(row["question"]) == TOTAL
+            if row["decision"] and needs_work and key(row["work"]) not in known:
                 choices = visible(" or ".join(f'"{name}"' for name in sorted(names[place])))
                 raise plan.section.error(f"{row.where} does not name its work; write {choices} under `work`")

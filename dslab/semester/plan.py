@@ -444,9 +444,10 @@ def _source(section: Section, above: list[Section], top: Section) -> Source:
     due_doubts = next((one.time_doubts("due") for one in above if "due" in one), [])
     confirmations = [confirmation for one in (*above, top) for confirmation in _confirmations(one)]
     is_stored_policy = any(line.kind == "canvas-late" and line.students is None for line in confirmations)
-    policies = (one.truth(_CANVAS_LATE, default=False) for one in (*above, top) if _CANVAS_LATE in one)
+    policies = (level.truth(_CANVAS_LATE, default=False) for level in (*above, top) if _CANVAS_LATE in level)
+    canvas_late_is_one_day = next(policies, is_stored_policy)  # the innermost one counts
     return Source(section.text("name") or path.stem, section, path, due, penalty, grace, top.zone("time_zone"),
-                  due_doubts, confirmations, next(policies, is_stored_policy))
+                  due_doubts, confirmations, canvas_late_is_one_day)
 
 
 def _confirmations(section: Section) -> Iterator[Confirmation]:

@@ -14,7 +14,7 @@ from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Excused, Final, Held, Outcome
 from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import ACCEPTED
-from dslab.semester.deciders import check_works
+from dslab.semester.deciders import check_works, name_in_sheet
 from dslab.semester.folders import enter_accepted, join_pieces
 from dslab.semester.late_days import Budget
 from dslab.semester.people import Class
@@ -94,7 +94,7 @@ def read_scores(plan: Plan, course: Class) -> Scores:
             if read.decider and "table" in source.section:
                 ask(read.decider, read.marks)
             scores.sources.append((work, source, read.rules, read.lines))
-            name = work.name if len(work.sources) == 1 else f"{work.name}, {source.name}"
+            name = name_in_sheet(source, work)
             scores.doubts[name] = read.marks.doubts.moved({row: row for row in course.students})
         scores.doubts[work.name].extend(_on_sitting(plan, course, sitting, results[work]))
     for work in plan.works:

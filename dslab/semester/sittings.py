@@ -74,7 +74,7 @@ def read_sitting(
     _decide(sitting)
     _hold_high_amounts(sitting)
     for read in reads:
-        if read.decider and (most := next(iter(read.points.values())).most):
+        if read.decider and (most := next(iter(read.points.values())).most):  # it is the same for every student
             read.decider.close(read.marks, float(most), work.extra_points)
     _hold_high_sums(sitting)
     return sitting
@@ -159,13 +159,17 @@ def _hold_high_amounts(sitting: Sitting) -> None:
 
 def _hold_high_sums(sitting: Sitting) -> None:
     """The extra points are for the whole work, and not for each of its parts."""
-    for row in sitting.reads[0].points if len(sitting.reads) > 1 else ():
+    if len(sitting.reads) <= 1:
+        return
+    for row in sitting.reads[0].points:
         points = sum((read.points_so_far(row) for read in sitting.reads), Fraction(0))
-        if _is_too_high(sitting, row, points):
-            most = sum(part.most or 0 for part in sitting.parts(row))
-            for read in (read for read in sitting.reads if read.points_so_far(row) > (read.points[row].most or 0)):
-                if row not in read.marks.excused:
-                    read.marks.doubts.extend([too_high(read.people, row, float(points), float(most))])
+        if not _is_too_high(sitting, row, points):
+            continue
+        most = sum(part.most or 0 for part in sitting.parts(row))
+        for read in sitting.reads:
+            exceeds_part = read.points_so_far(row) > (read.points[row].most or 0)
+            if exceeds_part and row not in read.marks.excused:
+                read.marks.doubts.extend([too_high(read.people, row, float(points), float(most))])
 
 
 def _is_too_high(sitting: Sitting, row: int, points: Fraction) -> bool:

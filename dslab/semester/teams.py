@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.identity.fingerprints import fingerprint_of
+from dslab.marks.platforms.class_list import Student
 from dslab.marks.platforms.headings import key
 from dslab.marks.results import Entry, is_blank
 from dslab.marks.steps.matching import match_students
@@ -31,7 +32,8 @@ class ListedTeams(NamedTuple):
 
 def listed_teams(course: Class, people: People, results: Sequence[Entry], rules: Rules) -> ListedTeams:
     """Return the teams of the class list. One list serves all work, so the hand-ins must bear them out."""
-    book, worksheet = course.book, people.own_table
+    book = course.book
+    worksheet = people.own_table
     has_groups = bool(worksheet and worksheet.participants and worksheet.columns["group"])  # Moodle makes these teams
     if not book or not book.columns["group"] or has_groups or any("exam" in hand_in for hand_in in results):
         return ListedTeams({}, [])
@@ -58,8 +60,20 @@ class FormerTeams:
         self._members: dict[str, list[Person]] = last.get("teams", {})
 
     def _rows(self, members: Iterable[Person]) -> list[int]:
-        found = (self._people.find(reversed(person[1:3])) or self._people.find(person) for person in members)
-        return [rows[0] for rows in found if len(rows) == 1 and rows[0] <= self._people.size]
+        rows = []
+        for person in members:
+            _, login, mail, _ = person
+            found = self._people.find([mail, login]) or self._people.find(person)
+            if len(found) == 1 and self._is_in_class(found[0]):
+                rows.append(found[0])
+        return rows
+
+    def _is_in_class(self, row: int) -> bool:
+        return row <= self._people.size
+
+    def _person(self, row: int) -> Person:
+        student = Student(*self._people.person(row))
+        return [student.id, student.login, student.mail, student.name]
 
     def _left(self, hand_in: str) -> list[Person]:
         return [person for person in self._members.get(hand_in, ()) if not self._rows([person])]
@@ -71,7 +85,8 @@ class FormerTeams:
 
     def teammates(self, names: Iterable[str]) -> list[int]:
         """Return one remaining teammate for each of these students who has left."""
-        keys, rows = set(map(key, names)), set()
+        keys = set(map(key, names))
+        rows = set()
         for hand_in, remaining in self.owners().items():
             if any(keys.intersection(map(key, person)) for person in self._left(hand_in)):
                 rows.add(remaining[0])
@@ -91,7 +106,7 @@ class FormerTeams:
             return self._members
         teams = {}
         for name, match in settled.matches.items():
-            present = [self._people.person(row)[:4] for row in match.rows if row <= self._people.size]
+            present = [self._person(row) for row in match.rows if self._is_in_class(row)]
             members = present + self._left(name)
             if match.clear and len(members) > 1:
                 teams[name] = members

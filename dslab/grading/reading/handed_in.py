@@ -36,11 +36,12 @@ class Reader:
     """
 
     def __init__(self, assignment: Assignment | None, hand_ins: Sequence[Found], given: Collection[str] = ()) -> None:
-        self._assignment, self._hand_ins = assignment, hand_ins
+        self._assignment = assignment
+        self._hand_ins = hand_ins
         self._class_files = ClassFiles(assignment, hand_ins, given) if assignment else None
 
     def read(self, found: Found) -> HandedIn:
-        """Raises HandInError, or MachineError if it is not clear whose a module is."""
+        """Return a hand-in's files. Raises HandInError, or MachineError if it is not clear whose a module is."""
         data = found.read()
         if found.is_kept:
             return _with_kept_files(data, found)
@@ -71,16 +72,17 @@ class Copy(NamedTuple):
 
 
 def copy_of(found: Found, reader: Reader) -> Copy:
-    """Raises MachineError as `Reader.read` does."""
+    """Return what to keep of a hand-in. Raises MachineError as `Reader.read` does."""
     try:
         handed_in = reader.read(found)
         hand_in = notebook_of(handed_in.data)
     except HandInError as error:
         data = b""
         with suppress(HandInError):
-            data = replace(found, problem="").read()
+            data = replace(found, problem="").read()  # with a known problem, it would not be opened
         return Copy(_digest(data or str(error).encode()), problem=str(error))
-    notebook, files = _without_outputs(json_of(handed_in.data)), _as_json(handed_in)
+    notebook = _without_outputs(json_of(handed_in.data))
+    files = _as_json(handed_in)
     written = [cell for cell in hand_in.cells if cell.source.strip()]
     cells = [[cell.kind, cell.source, cell.raw.get("attachments") or {}] for cell in written]
     about = hand_in.metadata.get("dslab")

@@ -37,7 +37,7 @@ def named_files(folder: Path, texts: Iterable[str], without: Collection[str] = (
     found: dict[str, None] = {}
     tried: set[str] = set()
     waiting = [(text, "") for text in texts if not _TAKE_AWAY.match(text)]
-    for text, module in waiting:
+    for text, module in waiting:  # the list grows, because each module that is found is searched in turn
         names = [name for name in dict.fromkeys(_names_in(text, module)) if name not in tried]
         tried.update(names)
         for file in (file for name in names for file in _files_called(folder, name, entries)):

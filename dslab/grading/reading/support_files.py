@@ -46,8 +46,9 @@ class Beside(NamedTuple):
         needed |= data_files if needed else named
         if not needed:
             return self
-        given = [*self.files[: self.given], *(file for file in secret.items() if file[0] in needed)]
-        kept = [file for file in secret.items() if file[0] not in needed]
+        given = list(self.files[: self.given])
+        given += [(name, data) for name, data in secret.items() if name in needed]
+        kept = [(name, data) for name, data in secret.items() if name not in needed]
         return Beside((*given, *kept), len(given), " ".join([self.key, *sorted(needed)]))
 
     def copy_for(self, notebook: str) -> dict[str, bytes]:
@@ -69,7 +70,8 @@ def listed_beside(path: Path) -> Listed:
     Raises:
         HandInError: a line names no file, or one in `hidden/`.
     """
-    name, hidden = list_beside(path).name, (path.parent / HIDDEN).resolve()
+    name = list_beside(path).name
+    hidden = (path.parent / HIDDEN).resolve()
     try:
         listed = find_listed(path.parent, read_lines(list_beside(path)))
     except (OSError, UnicodeError) as error:

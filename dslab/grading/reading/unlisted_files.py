@@ -47,18 +47,19 @@ def find_unlisted(folder: Path, cells: Sequence[HandInCell], known: Collection[s
     prose = [cell.source for cell in cells if cell.kind != "code" and not _is_withheld(cell)]
     shown = [_without_solutions(cell) for cell in code]
     skipped = {*known, *written_files(cell.source for cell in code)}
+    answered = [_without_hidden_tests(cell) for cell in code]
     public = named_files(folder, shown)
     public += [name for name in named_files(folder, prose) if not name.lower().endswith(_ONLY_TO_LOOK_AT)]
     # An answer needs the same data as the model answer, and a module that the task offers by name.
-    for name in named_files(folder, map(_without_hidden_tests, code)):
+    for name in named_files(folder, answered):
         if not name.endswith(".py") or any(f"`{module_name(name)}" in text for text in prose):
             public.append(name)
     used = named_files(folder, [cell.source for cell in code])
     # Visible code may name only the folder of a file that a hidden test names itself.
-    visible = "\n".join([*prose, *map(_without_hidden_tests, code)])
+    visible = "\n".join([*prose, *answered])
     whole = "\n".join(cell.source for cell in code)
     public = [name for name in public if Path(name).name in visible or Path(name).name not in whole]
-    return Unlisted(sorted(set(public) - skipped), sorted(set(used) - skipped - set(public)))
+    return Unlisted(for_students=sorted(set(public) - skipped), secret=sorted(set(used) - skipped - set(public)))
 
 
 def checked_beside(path: Path, notebook: HandIn, *, trusts_list: bool = True) -> Beside:

@@ -22,14 +22,12 @@ OTHER_ENDING = "the check's last line does not give the result that it gives for
 
 def with_model_endings(ran: Ran, endings: Mapping[str, str]) -> Ran:
     """Return the run, in which a check fails if it ends in a complaint or in None, and the model answer's does not."""
-    outcomes, feedback = dict(ran.outcomes), dict(ran.feedback)
     for check, expected in endings.items():
-        note = feedback.get(check, {})
+        note = ran.feedback.get(check, {})
         is_alike = note.get("ending") in (expected, "points")
         if _has_passed(note) and expected in ("nothing", "points") and not is_alike:
-            outcomes[check] = Outcome("error", "AssertionError", OTHER_ENDING)
-            feedback[check] = note | {"checked": False, "error": "AssertionError", "said": OTHER_ENDING}
-    return ran._replace(outcomes=outcomes, feedback=feedback)
+            ran = _with_failure(ran, check, OTHER_ENDING)
+    return ran
 
 
 def changing_exercises(assignment: Assignment, ran: Ran) -> set[str]:
@@ -42,19 +40,26 @@ def changing_exercises(assignment: Assignment, ran: Ran) -> set[str]:
 
 def lower_result(first: Ran, second: Ran) -> Ran:
     """Return the first run, with the verdict of the second for each check that has fared worse there."""
-    outcomes, feedback = dict(first.outcomes), dict(first.feedback)
+    lower = first
     for check, again in second.feedback.items():
-        note = feedback.get(check, {})
+        note = first.feedback.get(check, {})
         is_undecided = any(again.get(key) for key in ("gone", "ungradable", "not_checked"))
         if not _has_passed(note) or is_undecided:
             continue
         has_complained = bool(second.outcomes.get(check, Outcome("passed")).stderr)
-        if "error" in again or (has_complained and not outcomes[check].stderr):
-            outcomes[check] = Outcome("error", "AssertionError", CHANGES_ARGUMENT)
-            feedback[check] = note | {"checked": False, "error": "AssertionError", "said": CHANGES_ARGUMENT}
+        if "error" in again or (has_complained and not first.outcomes[check].stderr):
+            lower = _with_failure(lower, check, CHANGES_ARGUMENT)
         elif _points(again) < _points(note):
-            feedback[check] = note | {"value": again["value"]}
-    return first._replace(outcomes=outcomes, feedback=feedback)
+            with_fewer_points = note | {"value": again["value"]}
+            lower = lower._replace(feedback={**lower.feedback, check: with_fewer_points})
+    return lower
+
+
+def _with_failure(ran: Ran, check: str, why: str) -> Ran:
+    """Return the run as if an assertion of this check had failed."""
+    outcome = Outcome("error", "AssertionError", why)
+    note = ran.feedback[check] | {"checked": False, "error": "AssertionError", "said": why}
+    return ran._replace(outcomes={**ran.outcomes, check: outcome}, feedback={**ran.feedback, check: note})
 
 
 def _has_passed(note: dict[str, Any]) -> bool:

@@ -28,7 +28,9 @@ _NEW = object()  # stands for an item that the check did not pass
 Text = Callable[[Any], str]  # how a value crosses between the processes
 
 
-class _Argument(NamedTuple):
+class Argument(NamedTuple):
+    """One value that a call was given. `call` is 0 if the grader needs no values, and `state` is from before it."""
+
     call: int
     position: int
     value: Any
@@ -40,12 +42,12 @@ class Watcher:
 
     def __init__(self, text: Text) -> None:
         self._text = text
-        self._kept: deque[_Argument] = deque(maxlen=_MOST_KEPT)
+        self._kept: deque[Argument] = deque(maxlen=_MOST_KEPT)
 
-    def before(self, call: int, values: Sequence[Any], may_keep: bool) -> list[_Argument]:
+    def before(self, call: int, values: Sequence[Any], may_keep: bool) -> list[Argument]:
         """Return the arguments to look at after this call."""
         passed = [
-            _Argument(call, position, value, self._state(value))
+            Argument(call, position, value, self._state(value))
             for position, value in enumerate(values)
             if type(value) not in ATOMS and not isinstance(value, Message | Node)
         ]
@@ -54,13 +56,9 @@ class Watcher:
             self._kept.extend(argument for argument in passed if len(argument.state) <= _MOST_KEPT_BYTES)
         return earlier + passed
 
-    def changed(self, arguments: Sequence[_Argument]) -> list[list[Any]]:
-        """Return the call, position and new value of each argument that differs now."""
-        return [
-            [argument.call, argument.position, argument.value]
-            for argument in arguments
-            if self._state(argument.value) != argument.state
-        ]
+    def changed(self, arguments: Sequence[Argument]) -> list[Argument]:
+        """Return the arguments that differ now."""
+        return [argument for argument in arguments if self._state(argument.value) != argument.state]
 
     def _state(self, value: Any) -> bytes | str:
         with suppress(ValueError):  # it is not plain data

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
 
-from dslab.marks.decisions.facts import Facts, from_text
+from dslab.marks.decisions.facts import OF_EXERCISE, OF_WHOLE, Facts, from_text
 from dslab.marks.decisions.sheet import Row
 from dslab.marks.holds.doubt_kinds import ATTEMPT, EXERCISE, KINDS, RULE, TIME, TOTAL
 from dslab.marks.holds.doubts import Doubt
@@ -16,17 +16,20 @@ from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.platforms.times import read_deadline
 from dslab.marks.text import visible
 
-RIGHT, IGNORE, EVERYBODY, ON_TIME = "right", "ignore", "everybody", "on time"
+RIGHT = "right"
+IGNORE = "ignore"
+EVERYBODY = "everybody"
+ON_TIME = "on time"
 FROM_EARLIER_EDITION = "converted"  # a fact of the rows that took the place of a `confirm` line
 OWNER = "for"  # the fact that says whose the others are
 _SHORT_NAME = re.compile(r"\((.+)\)$")
 # A doubt about these is settled for the amounts that were there.
 _ABOUT_AMOUNTS = ("too-high", "regraded", "twice", "whole", "lost", "edited")
-_AMOUNTS = ("files", "counts", "score", "written", "late", "changes")
+_AMOUNTS = (*OF_WHOLE, "changes")
 _FACTS_OF = {
     TOTAL: (*_AMOUNTS, "holds"),
     IGNORE: ("uploads",),
-    EXERCISE: ("files", "counts", "checks"),
+    EXERCISE: OF_EXERCISE,
     ATTEMPT: ("files",),
     RULE: (RULE, "notes"),
 }
@@ -127,14 +130,20 @@ def read_answers(rows: Iterable[Row], find: FindStudent, notes: list[Doubt]) -> 
     """
     latest: dict[object, Answer] = {}
     for answer in _answers(rows, find, notes):
-        question = (answer.student, answer.kind, key(answer.row["question"]))
-        # Each of these stands alone.
-        own = {RIGHT: answer.row, IGNORE: answer.row, TIME: answer.facts.get("counts")}.get(answer.kind)
-        earlier = latest.get((question, own))
+        question = _question_of(answer)
+        earlier = latest.get(question)
         if earlier and earlier.facts == answer.facts and earlier.decision != answer.decision:
             raise answer.error(f"this contradicts {earlier.row.where}; keep one of the two")
-        latest[question, own] = answer
+        latest[question] = answer
     return list(latest.values())
+
+
+def _question_of(answer: Answer) -> object:
+    """Return what two answers share if the later one replaces the earlier."""
+    if answer.kind in (RIGHT, IGNORE):  # a student may have any number of these
+        return answer.row
+    attempt = answer.facts.get("counts") if answer.kind == TIME else None  # each attempt has its own time
+    return answer.student, answer.kind, key(answer.row["question"]), attempt
 
 
 def _answers(rows: Iterable[Row], find: FindStudent, notes: list[Doubt]) -> Iterator[Answer]:
@@ -160,7 +169,8 @@ def _answers(rows: Iterable[Row], find: FindStudent, notes: list[Doubt]) -> Iter
 
 
 def _kind_of(row: Row) -> str:
-    question, answer = key(row["question"]), Answer(row, "", None)
+    question = key(row["question"])
+    answer = Answer(row, "", None)
     if not question:
         raise answer.error('the column `question` is empty; write "total", "time", "attempt", "ignore" or an exercise')
     if answer.decision == RIGHT:

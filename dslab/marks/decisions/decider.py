@@ -66,11 +66,17 @@ class Decider:
     """
 
     def __init__(self, sheet: Sheet, work: str, roster: Roster, history: History, upgrade: Upgrade | None) -> None:
-        self.sheet, self.work, self.roster, self.upgrade = sheet, work, roster, upgrade
-        self._history, self._notes = history, list[Doubt]()
+        self.sheet = sheet
+        self.work = work
+        self.roster = roster
+        self.upgrade = upgrade
+        self._history = history
+        self._notes: list[Doubt] = []
         self._answers = read_answers(sheet.rows_for(work), self._find, self._notes)
-        students = ((student_in(cell, self._find), stored) for cell, stored in sheet.record.get(work, {}).items())
-        self._stored = {row: stored for row, stored in students if row is not None}
+        self._stored: dict[int, dict[str, Any]] = {}  # what `to_store` returned at the last run
+        for cell, stored in sheet.record.get(work, {}).items():
+            if (row := student_in(cell, self._find)) is not None:
+                self._stored[row] = stored
         self.facts: dict[int, Facts] = {}
         self.totals = {answer.student: answer for answer in self._of_kind(TOTAL) if answer.student is not None}
         self.grounds: dict[int, Grounds] = {}
@@ -106,7 +112,8 @@ class Decider:
 
         marks = []
         for answer in bound(EXERCISE):
-            code, row = answer.facts.get("counts", NONE), answer.row
+            code = answer.facts.get("counts", NONE)
+            row = answer.row
             points = None if answer.decision == RIGHT else answer.points()
             marks.append(DecidedMark(code, row.where, row["question"], points, row["remark"]))
         return Decided(
@@ -138,6 +145,7 @@ class Decider:
         return self._owner(row) | facts_of(marks, row)
 
     def _broken_for_good(self, settled: Settled) -> set[str]:
+        """Return the hand-ins that cannot be graded, and that the lecturer has accepted for all their owners."""
         rows = {row for row in self._converted(settled, "problem") if "problem" in settled.doubts.holding(row)}
         for answer in self._of_kind(RIGHT):
             if answer.reason == "problem" and answer.student is not None:
@@ -154,8 +162,9 @@ class Decider:
     def note_facts(self, marks: Marks) -> None:
         """Note what the semester file's adjustments are about, before they are entered."""
         self.facts = {row: self._facts_of(marks, row) for row in self.roster.students}
-        for kind in self.upgrade.confirmed.keys() - {"too-high"} if self.upgrade else ():
-            marks.doubts.confirm(kind, self._converted(marks, kind))
+        if self.upgrade:
+            for kind in self.upgrade.confirmed.keys() - {"too-high"}:  # `_keep_earlier_bonuses` converts that one
+                marks.doubts.confirm(kind, self._converted(marks, kind))
 
     def close(self, marks: Marks, most: float | None, extra_points: float) -> None:
         """Apply the other decisions, after all adjustments. No mark above `most` and `extra_points` stays final."""
@@ -177,9 +186,10 @@ class Decider:
                 lapses[answer.student] += self._lapse_of_ignoring(answer, marks)
         for row, answer in self.totals.items():
             lapses[row] = self._enter_total(marks, row, answer)  # nothing before it matters any more
-        for row in (row for row in lapses if lapses[row] and row not in marks.excused):
-            student = visible(self.roster.called(row), 120)
-            marks.doubts.raise_doubt("regraded", [row], f"{student}: {', and '.join(lapses[row])}.")
+        for row, sentences in lapses.items():
+            if sentences and row not in marks.excused:
+                student = visible(self.roster.called(row), 120)
+                marks.doubts.raise_doubt("regraded", [row], f"{student}: {', and '.join(sentences)}.")
         self._keep_earlier_bonuses(marks)
         raise_too_high(marks, self.roster, most, extra_points)
         self._confirm(marks)
@@ -260,6 +270,7 @@ class Decider:
 
 
 def _has_only_earlier_files(marks: Marks, row: int) -> bool:
+    """Tell whether a student has uploaded nothing new since an edition without fingerprints graded their work."""
     if not isinstance(marks, Settled):
         return True
     theirs = [marks.hand_ins[name] for name in marks.matching.claims.get(row, ())]

@@ -16,7 +16,11 @@ from dslab.marks.results import Entry, by_hand, is_blank, unmarked
 from dslab.marks.text import points_text
 
 Facts = dict[str, str]
-NONE, OPEN = "none", "open"
+NONE = "none"
+OPEN = "open"  # written answers that have no marks yet
+# The facts on which an amount for the whole work rests, and those for one exercise.
+OF_WHOLE = ("files", "counts", "score", "written", "late")
+OF_EXERCISE = ("files", "counts", "checks")
 # Of these lists, only a new item is a change.
 _NEWS = {"files": "there is a new upload", "holds": "there is a new doubt", "notes": "there is a new doubt"}
 _NUMBERS = {
@@ -72,7 +76,8 @@ def facts_of(marks: Marks, row: int) -> Facts:
     hand_in: Mapping[str, Any] = marks.counted.get(row, {})
     if not isinstance(marks, Settled):
         return {"score": points_text(hand_in["points"]) if hand_in else NONE}
-    matching, name = marks.matching, hand_in.get("name")
+    matching = marks.matching
+    name = hand_in.get("name")
     answered = [other for other in matching.claims.get(row, ()) if _is_work(marks.hand_ins[other])]
     counts = matching.codes[name] if name and name in answered and "problem" not in hand_in else NONE
     checks = automatic_points(hand_in)
@@ -120,9 +125,8 @@ def rule_facts(marks: Marks, kind: str, doubts: Iterable[Doubt]) -> Facts:
     facts = {}
     if isinstance(marks, Settled) and (deadline := marks.rules.deadline) and kind in ("deadline", "zone"):
         facts[RULE] = f"{deadline.due.isoformat(' ', 'minutes')} {deadline.penalty:g}% {deadline.zone.zone}"
-        details = [
-            detail.partition("`until`")[2] for detail in details if "`until`" in detail
-        ]  # the others count people
+        # The other details count people, so they would change with every hand-in.
+        details = [detail.partition("`until`")[2] for detail in details if "`until`" in detail]
     return facts | {"notes": listed(map(code_for, details))}
 
 

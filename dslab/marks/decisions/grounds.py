@@ -5,11 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from dslab.marks.decisions.facts import OPEN, Facts, automatic_points, differences
+from dslab.marks.decisions.facts import OF_EXERCISE, OF_WHOLE, OPEN, Facts, automatic_points, differences
 from dslab.marks.text import points_text, visible
-
-_OF_WHOLE = ("files", "counts", "score", "written", "late")
-_OF_EXERCISE = ("files", "counts", "checks")
 
 
 class Grounds:
@@ -30,10 +27,14 @@ class Grounds:
         """A new adjustment answers the mark that the student saw last, although a new file may arrive with it."""
         now = self._now[label]
         reworded = [facts for other, facts in stored.items() if other not in self._now and _is_alike(other, label)]
-        if label in stored or reworded:
-            then = stored[label] if label in stored else reworded[0]
+        if label in stored:
+            then = stored[label]
+        elif reworded:
+            then = reworded[0]
+        elif self._final and "checks" not in now:
+            then = self._final
         else:
-            then = now if "checks" in now else self._final or now
+            then = now
         if then.get("written") == OPEN and not label.startswith("new total"):  # a bonus may come before the marking
             return then | {"written": now["written"]}
         return {name: then[name] for name in now if name in then}
@@ -73,13 +74,14 @@ def _marks_with_labels(hand_in: Mapping[str, Any]) -> Iterator[tuple[str, Mappin
         kind = "bonus" if mark["given"] >= 0 else "deduction"
         if "now" in mark:
             kind = f"mark for {mark['title']}" if "title" in mark else "new total"
+        amount = abs(mark["given"]) if kind == "deduction" else mark["given"]
         remark = f' ("{mark["remark"]}")' if mark["remark"] else ""
-        yield f"{kind} of {points_text(abs(mark['given']) if kind == 'deduction' else mark['given'])}{remark}", mark
+        yield f"{kind} of {points_text(amount)}{remark}", mark
 
 
 def _adjustments(hand_in: Mapping[str, Any], facts: Facts) -> Iterator[tuple[str, Facts]]:
     for label, mark in _marks_with_labels(hand_in):
-        names = _OF_EXERCISE if "checks" in mark else _OF_WHOLE
+        names = OF_EXERCISE if "checks" in mark else OF_WHOLE
         own = facts | {"checks": automatic_points(hand_in, mark.get("checks"))}
         yield label, {name: own[name] for name in names if name in own}
 

@@ -13,6 +13,7 @@ from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubt_kinds import ATTEMPT, EXERCISE, FLAGS, KINDS, RULE, TIME, TOTAL, Effect
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Held
+from dslab.marks.platforms.class_list import Student
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import no_formula
 from dslab.marks.results import unmarked
@@ -32,7 +33,8 @@ Details = dict[tuple[str, int], list[str]]  # by kind of hold and student
 
 def ask(decider: Decider, marks: Marks) -> None:
     """Bring one piece of work's rows and record up to date, once all doubts have been raised."""
-    sheet, asker = decider.sheet, _Asker(decider, marks)
+    sheet = decider.sheet
+    asker = _Asker(decider, marks)
     untouched = {row for row in sheet.rows_for(decider.work) if row.is_untouched}
     sheet.rows = [row for row in sheet.rows if row not in untouched]
     held = {row for row in decider.facts if isinstance(marks.mark(row), Held)}
@@ -46,7 +48,8 @@ def ask(decider: Decider, marks: Marks) -> None:
 
 def student_cell(roster: Roster, row: int) -> str:
     """Return a student as the sheet names them. In brackets, an id keeps its leading zeros in a spreadsheet."""
-    return f"{roster.person(row)[3] or 'Student'} ({roster.called(row)})"
+    name = Student(*roster.person(row)).name or "Student"
+    return f"{name} ({roster.called(row)})"
 
 
 def _identity(row: Row) -> tuple[str, ...]:
@@ -64,7 +67,9 @@ def _details(doubts: Iterable[Doubt], students: set[int]) -> Details:
 
 class _Asker:
     def __init__(self, decider: Decider, marks: Marks) -> None:
-        self._decider, self._marks, self._roster = decider, marks, decider.roster
+        self._decider = decider
+        self._marks = marks
+        self._roster = decider.roster
 
     def converted(self) -> Iterator[Row]:
         """Yield a filled row for each hold that a line of an earlier edition has ended."""
@@ -86,14 +91,12 @@ class _Asker:
             sentences.append(f"This holds the marks of {some(map(self._roster.display_name, students))}.")
             evidence = self._evidence(kind, RULE, sentences, "")
             yield self._row(EVERYBODY, RULE, kind, evidence, self._facts(kind, students[0]))
-        for kind, row in sorted(details, key=lambda hold: hold[::-1]):
+        for row, kind in sorted((row, kind) for kind, row in details):
+            is_asked_of_teammate = any((kind, other) in details for other in team_of(self._marks, row) if other < row)
             for question in self._questions(kind, row):
-                is_asked_of_teammate = any(
-                    (kind, other) in details for other in team_of(self._marks, row) if other < row
-                )
                 if question == TOTAL or not is_asked_of_teammate:
                     sentences = [*details[kind, row], *self._attempts(row, question)]
-                    evidence = self._evidence(kind, question, sentences, self._standing(row))
+                    evidence = self._evidence(kind, question, sentences, self._points_so_far(row))
                     yield self._row(student_cell(self._roster, row), question, kind, evidence, self._facts(kind, row))
 
     def _facts(self, kind: str, row: int) -> Facts:
@@ -108,14 +111,17 @@ class _Asker:
         return Row(cells | {"reason": kind, "facts": as_text(facts)})
 
     def _questions(self, kind: str, row: int) -> list[str]:
-        question, facts = KINDS[kind].question, self._decider.facts[row]
+        question = KINDS[kind].question
+        facts = self._decider.facts[row]
         if question == RULE:
             return []
         if kind == "whose" and len(facts.get("files", "").split()) > 1:
             return [ATTEMPT]
         if question in (TIME, EXERCISE) and facts.get("counts", NONE) == NONE:
             return [TOTAL]
-        return (self._exercises(kind, row) or [TOTAL]) if question == EXERCISE else [question]
+        if question == EXERCISE:
+            return self._exercises(kind, row) or [TOTAL]
+        return [question]
 
     def _exercises(self, kind: str, row: int) -> list[str]:
         """Return the exercises that a hold is about, as far as the hand-in tells."""
@@ -123,7 +129,8 @@ class _Asker:
         ids = {flag["cell"] for flag in hand_in.get("flags", ()) if FLAGS.get(flag["kind"]) == kind}
         if kind == "sheet":
             ids.update(unmarked(hand_in))
-        checks = [check for check in hand_in.get("checks", ()) if check["id"] in ids - {*hand_in.get("entered", ())}]
+        ids.difference_update(hand_in.get("entered", ()))
+        checks = [check for check in hand_in.get("checks", ()) if check["id"] in ids]
         return list(dict.fromkeys(check["exercise"] for check in checks))
 
     def _attempts(self, row: int, question: str) -> Iterator[str]:
@@ -132,20 +139,23 @@ class _Asker:
             return
         counted = marks.counted[row]["name"] if row in marks.counted else ""
         for name in sorted(marks.matching.claims.get(row, ()), key=marks.matching.timeline.order.__getitem__):
-            hand_in, time = marks.hand_ins[name], marks.times.get(name)
+            hand_in = marks.hand_ins[name]
+            time = marks.times.get(name)
             when = f"at {time:%Y-%m-%d %H:%M}" if time else "at an unknown time"
             worth = "cannot be graded" if "problem" in hand_in else f"gives {points_text(hand_in['points'])} points"
             if question == ATTEMPT or name == counted:
                 yield f"The attempt {marks.matching.codes[name]} ({name}) came {when}, and {worth}."
 
-    def _standing(self, row: int) -> str:
+    def _points_so_far(self, row: int) -> str:
         hand_in = self._marks.counted.get(row)
         return points_text(hand_in["points"] if hand_in else 0)
 
-    def _evidence(self, kind: str, question: str, sentences: Sequence[str], standing: str) -> str:
+    def _evidence(self, kind: str, question: str, sentences: Sequence[str], so_far: str) -> str:
         cause = KINDS[kind].cause
         how = _HOW_TO_ANSWER.get(question, f"Write the points for {question}")
         if KINDS[kind].can_confirm:
-            how += f', or write "{RIGHT}" to keep the {standing} points so far' if standing else f', or write "{RIGHT}"'
+            how += f', or write "{RIGHT}"'
+            if so_far:
+                how += f" to keep the {so_far} points so far"
         # The instruction comes before the details, which may be cut.
         return " ".join([f"{cause[0].upper()}{cause[1:]}.", f"{how}.", *dict.fromkeys(filter(None, sentences))])

@@ -49,7 +49,8 @@ class Sheet:
     """
 
     def __init__(self, path: Path, record: Path | None) -> None:
-        self.path, self._record_path = path, record
+        self.path = path
+        self._record_path = record
         self._is_in_reports = record == path.parent / RECORD
         self._data = read_bytes(path) if path.exists() else b""
         self._headings, self.rows = self._parse()
@@ -94,7 +95,7 @@ class Sheet:
             if text != self._as_read or (self._is_in_reports and not self.path.exists()):
                 if self.path.exists() and read_bytes(self.path) != self._data:
                     return f"{self.path} was changed while this command ran; run it again."
-                replace_file(self.path, "\ufeff" + text, mode=_PRIVATE)
+                replace_file(self.path, "\ufeff" + text, mode=_PRIVATE)  # Excel recognises UTF-8 only by this mark
             if self._record_path:
                 write_record(self._record_path, self.record)
         except OSError as error:
@@ -131,6 +132,7 @@ def _read_record(path: Path) -> dict[str, Any]:
 
 
 def _known_headings(rows: Rows) -> int:
+    """Rate one way of splitting the file. A table that `_in_columns` can restore is preferred."""
     first = next(filter(any, rows), [])
     is_one_column = all(not any(row[2:]) for row in rows) and "," in "".join(first[:1])
     known = sum(key(cell) in COLUMNS for cell in first)

@@ -52,7 +52,13 @@ class Kind:
         return self.remedy.partition(";")[0]
 
 
-TOTAL, EXERCISE, TIME, ATTEMPT, RULE = "total", "exercise", "time", "attempt", "rule"
+# What a row of decisions.csv can ask for.
+TOTAL = "total"
+EXERCISE = "exercise"
+TIME = "time"
+ATTEMPT = "attempt"
+RULE = "rule"
+
 HOLD, INFORMATION = Effect.HOLD, Effect.INFORMATION
 _NOT_GRADED = "Your hand-in has not been graded yet."
 _LATENESS = "Whether your hand-in was late, and by how much, has to be checked."

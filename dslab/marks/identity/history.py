@@ -13,7 +13,7 @@ from dslab.marks.platforms.headings import key, plain
 from dslab.marks.platforms.roster import Roster
 
 Data = Mapping[str, Any]
-Listed = dict[str, dict[str, list[str]]]
+Listed = dict[str, dict[str, list[str]]]  # times, by student and upload
 
 
 class _Student(NamedTuple):

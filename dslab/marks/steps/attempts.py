@@ -117,7 +117,8 @@ def _reasons_against(
 
 def _loses_by_lateness(last: Entry, earlier: Entry) -> bool:
     """Tell whether an attempt is no worse than an earlier one, but costs points or late days and brings none."""
-    late, late_before = last.get("late", {}), earlier.get("late", {})
+    late = last.get("late", {})
+    late_before = earlier.get("late", {})
     spends_more = late.get("spent", 0) > late_before.get("spent", 0)
     is_as_good = last["points"] + late.get("penalty", 0) >= earlier["points"]
     has_lost = last["points"] < earlier["points"] or (last["points"] == earlier["points"] and spends_more)

@@ -7,7 +7,9 @@ from typing import Any, NamedTuple
 
 from dslab.marks.assignment import total
 
-EXERCISE, ADJUSTMENT, PENALTY = "exercise", "adjustment", "penalty"
+EXERCISE = "exercise"
+ADJUSTMENT = "adjustment"
+PENALTY = "penalty"
 
 
 class MarkRow(NamedTuple):
@@ -30,14 +32,15 @@ def rows_of(hand_in: Mapping[str, Any]) -> list[MarkRow]:
     for check in hand_in.get("checks", ()):
         exercises.setdefault(check.get("exercise", ""), []).append(check)
     marks = [mark for mark in hand_in.get("added", ()) if mark.get("origin") != "marker"]  # its check has it as "other"
+    struck = hand_in.get("struck_points", {})
     rows = []
     for name, checks in exercises.items():
-        ids, struck = {check["id"] for check in checks}, hand_in.get("struck_points", {})
+        ids = {check["id"] for check in checks}
         own = [mark for mark in marks if "checks" in mark and ids.issuperset(mark["checks"])]
         marks = [mark for mark in marks if mark not in own]
         terms = [struck.get(check["id"], check["points"]) + check.get("other", 0) for check in checks]
         points = total([*terms, *(mark["points"] for mark in own)])
-        rows.append(MarkRow(EXERCISE, name, points, total(check["points"] for check in checks)))
+        rows.append(MarkRow(EXERCISE, name, points, by_checks=total(check["points"] for check in checks)))
     rows += [MarkRow(ADJUSTMENT, _name_of(mark), mark["points"]) for mark in marks if mark["points"]]
     if penalty := hand_in.get("late", {}).get("penalty"):
         rows.append(MarkRow(PENALTY, "Late penalty", -penalty))

@@ -152,7 +152,8 @@ class Matching:
 
 def match_students(results: Sequence[Entry], roster: Roster, rules: Rules) -> tuple[Matching, dict[str, Entry]]:
     """Return the matching, and the hand-ins by name. An exam that was written for somebody else loses its points."""
-    results, history = with_canvas_users(results, roster), rules.history
+    results = with_canvas_users(results, roster)
+    history = rules.history
     sources = origins(results)
     hand_ins = {hand_in["name"]: hand_in for hand_in in sorted(results, key=lambda hand_in: hand_in["name"])}
     matches = {name: _match(hand_in, sources[name], roster, history) for name, hand_in in hand_ins.items()}
@@ -164,7 +165,8 @@ def match_students(results: Sequence[Entry], roster: Roster, rules: Rules) -> tu
     ignored = _ignored(codes, rules)
     timeline = TimelineMaker(hand_ins, rules, ignored).make(sources, matches, roster)
     for name in ignored:
-        matches[name], roster.owners[name] = matches[name]._replace(rows=[], clear=True), []
+        matches[name] = matches[name]._replace(rows=[], clear=True)
+        roster.owners[name] = []
     names_by_key = _names_by_key(hand_ins, sources, roster, history)
     matching = Matching(roster, sources, matches, names_by_key, history, codes, fingerprints, ignored, timeline)
     misread = {  # a group's name may end as "never_late" does, whereas Canvas writes capitals

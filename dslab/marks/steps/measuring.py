@@ -49,7 +49,7 @@ def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: R
         GradebookError: a table of extensions can't be meant as it is.
     """
     if not (deadline := rules.deadline):
-        return Lateness(dict(rules.times), dict(rules.times), dict(rules.granted))
+        return Lateness(measured=dict(rules.times), times=dict(rules.times), granted=dict(rules.granted))
     own, lines, table_doubts = extended(deadline, matching.scope(rules))
     log.lines.extend(lines)
     granted = _granted_in_moodle(matching, rules.granted)
@@ -75,7 +75,8 @@ def _of_first_uploads(measured: Mapping[str, datetime], matching: Matching) -> t
     alike = defaultdict(list)
     for name, match in matching.matches.items():
         alike[match.student, matching.fingerprints[name]].append(name)
-    times, marked_late = dict(measured), set()
+    times = dict(measured)
+    marked_late: set[str] = set()
     for names in alike.values():
         if known := [measured[name] for name in names if name in measured]:
             times |= dict.fromkeys(names, min(known, key=datetime.timestamp))

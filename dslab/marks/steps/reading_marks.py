@@ -34,7 +34,8 @@ def read_all_marks(
             log.lines.extend(lines)
             log.doubts.extend(doubt.for_roster(matching.rows_of) for doubt in doubts)
             from_tables += [(table, mark) for mark in _checked(marks, hand_ins, most, matching)]
-    from_tables += [(len(rules.marks), mark) for mark in _decided(hand_ins, matching, rules)]
+    last_table = len(rules.marks)  # decisions.csv counts as one more, after all the others
+    from_tables += [(last_table, mark) for mark in _decided(hand_ins, matching, rules)]
     combined = Combined(hand_ins, rules.marks, from_tables, "".join(rules.names[:1]), rules.history.files)
     log.lines.extend(combined.lines)
     log.routine.update(combined.routine)
@@ -47,7 +48,8 @@ def _decided(hand_ins: Mapping[str, Entry], matching: Matching, rules: Rules) ->
     for code, where, exercise, points, remark in rules.decided.marks:
         for name in matching.with_code(code):
             so_far = total(check["points"] for check in checks_named(hand_ins[name], exercise))
-            given, student = so_far if points is None else points, matching.called(name)
+            given = so_far if points is None else points
+            student = matching.called(name)
             yield Mark(FILE, where, student, Target((name,)), "points", given, exercise, remark, "", origin="decision")
 
 

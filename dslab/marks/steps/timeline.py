@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 
@@ -55,15 +55,22 @@ class _Upload:
     times: set[datetime] = field(default_factory=set)
 
 
+def _canvas_file_number(origin: Origin) -> int:
+    """Return 678 for a name that begins with "annaek_12345_678_"."""
+    return int(origin.prefix.split("_")[-2])
+
+
 class TimelineMaker:
     """Works out the timeline of one class. `ignored` are the hand-ins that take no part."""
 
     def __init__(self, hand_ins: Mapping[str, Entry], rules: Rules, ignored: Collection[str]) -> None:
-        self._hand_ins, self._rules, self._ignored = hand_ins, rules, ignored
+        self._hand_ins = hand_ins
+        self._rules = rules
+        self._ignored = ignored
         self._downloads = {attempt.name: attempt.downloads for attempt in rules.attempts.attempts}
         self._zone = rules.deadline.zone if rules.deadline else CourseZone()
         self._timeline = Timeline()
-        self._first_listed = math.inf
+        self._first_listed = math.inf  # the earliest time in today's worksheet
 
     def make(self, sources: Mapping[str, Origin], matches: Mapping[str, Match], roster: Roster) -> Timeline:
         """Return the timeline."""
@@ -84,7 +91,8 @@ class TimelineMaker:
         return self._timeline
 
     def _uploads(self, names: Sequence[str]) -> list[_Upload]:
-        kept, by_download = self._rules.attempts, defaultdict(list)
+        kept = self._rules.attempts
+        by_download = defaultdict(list)
         for name in names:
             for code in self._downloads.get(name, [_NO_DOWNLOAD]):
                 by_download[code].append(name)
@@ -100,26 +108,32 @@ class TimelineMaker:
 
     def _order_by_number(self, names: Sequence[str], sources: Mapping[str, Origin]) -> None:
         for upload in self._uploads(names):
-            number = max(int(sources[name].prefix.split("_")[-2]) for name in upload.names)
+            number = max(_canvas_file_number(sources[name]) for name in upload.names)
             for name in upload.names:
                 self._timeline.order[name] = max(self._timeline.order[name], number)
 
     def _with_listed_times(self, student: str, names: Sequence[str], time: datetime | None) -> list[_Upload]:
         """Return the uploads that take part, with every time that a worksheet has had beside them."""
-        history, uploads = self._rules.history, self._uploads(names)
-        stored = history.listed.get(student, {})
+        uploads = self._uploads(names)
+        stored = self._rules.history.listed.get(student, {})
         for upload in uploads:
             upload.times = set(map(datetime.fromisoformat, stored.get(upload.key, ())))
-            for name in upload.names if not stored else ():  # an earlier edition noted one time for each file
-                stamp, fingerprint = history.files.get(name), fingerprint_of(self._hand_ins[name])
-                if stamp and stamp[0] == fingerprint:
-                    upload.times.add(datetime.fromisoformat(stamp[1]))
+            if not stored:
+                upload.times.update(self._times_of_earlier_edition(upload))
         if time:
-            max(uploads, key=lambda upload: (upload.is_current, upload.saved)).times.add(time)
+            newest = max(uploads, key=lambda upload: (upload.is_current, upload.saved))
+            newest.times.add(time)
         seen = {upload.key: sorted(time.isoformat(" ") for time in upload.times) for upload in uploads}
         self._timeline.listed[student] = stored | seen
         self._timeline.uploads |= {name: len(upload.times) for upload in uploads for name in upload.names}
         return [upload for upload in uploads if not all(name in self._ignored for name in upload.names)]
+
+    def _times_of_earlier_edition(self, upload: _Upload) -> Iterator[datetime]:
+        """Yield the times from before `History.listed`, when one was noted for each file."""
+        for name in upload.names:
+            match self._rules.history.files.get(name):
+                case [digest, time] if digest == fingerprint_of(self._hand_ins[name]):
+                    yield datetime.fromisoformat(time)
 
     def _settle_times(self, uploads: Sequence[_Upload], rows: Sequence[int], student: str) -> None:
         times = {time for upload in uploads for time in upload.times}

@@ -220,7 +220,8 @@ def _judged(flags: argparse.Namespace, trial: Trial) -> Trial:
         due = [entry for entry in trial.history if answered([entry]) or not _is_excused(flags, trial, entry)]
         if missed := _unavailable(replace(trial, history=due), 1, "the echo workload"):
             return replace(missed, history=trial.history, broken="every echo")
-    if flags.availability is None and not trial.inputs.faults and (ignored := sum(map(is_ignored, trial.history))):
+    expects_all_replies = flags.availability is None and not trial.inputs.faults
+    if expects_all_replies and (ignored := sum(map(is_ignored, trial.history))):
         why = (f"{ignored:,} of {len(trial.history):,} requests got no reply, although there was no fault; to allow "
                "that, pass --availability")
         return replace(trial, verdict=UNKNOWN, why=why)

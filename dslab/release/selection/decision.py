@@ -101,8 +101,10 @@ class Selection:
         used = {folder for name in self.files for folder in PurePosixPath(name).parents}
         held = {}
         for name, reason in self.held.items():
-            unused = [folder for folder in PurePosixPath(name).parents[:-2] if folder not in used]
-            held[f"{unused[-1]}/" if unused and reason == NOT_LISTED else name] = reason
+            folders = PurePosixPath(name).parents[:-2]  # innermost first, without "notebooks" or the like, and "."
+            unused = [folder for folder in folders if folder not in used]
+            entry = f"{unused[-1]}/" if unused and reason == NOT_LISTED else name
+            held[entry] = reason
         return held
 
 
@@ -221,7 +223,8 @@ class _Selector:
     def _why_not_followed(self, link: Path) -> str:
         if not link.is_file():
             return "a broken link or a link to a folder"
-        target, notebooks = link.resolve(), self.notebooks.resolve()
+        target = link.resolve()
+        notebooks = self.notebooks.resolve()
         if target.is_relative_to(notebooks):
             name = f"notebooks/{target.relative_to(notebooks).as_posix()}"
             if name.startswith(SOURCES) or is_hidden(name):
@@ -263,7 +266,8 @@ class _Selector:
         return bool(place and (notebook := parse(path.read_bytes())) and key(notebook, "name") == place[1])
 
     def _check_listed_file(self, name: str, data: bytes) -> None:
-        has_own_line, digest = name in self.public, _digest(data)
+        has_own_line = name in self.public
+        digest = _digest(data)
         reason = why_refused(data, self.selection.secrets, has_own_line=has_own_line)
         remedy = remedy_for(data, PUBLIC) if reason else f"Move that file elsewhere, or take it out of {PUBLIC}"
         if data.strip() and not has_own_line and digest in self.hidden:
@@ -291,7 +295,9 @@ class _Selector:
     def _refuse_dead_references(self) -> None:
         """Refuse a release whose text links to a file that stays behind, or whose code imports such a module."""
         unlisted = {name for name, reason in self.selection.held.items() if reason == NOT_LISTED}
-        needed = unlisted.intersection([*self._linked(), *self._imported(unlisted)]) if unlisted else set()
+        if not unlisted:
+            return
+        needed = unlisted.intersection([*self._linked(), *self._imported(unlisted)])
         for part in sorted({name.partition("/")[0] for name in needed}):
             names = sorted(name for name in needed if name.startswith(f"{part}/"))
             self.selection.faults[names[0]] = (

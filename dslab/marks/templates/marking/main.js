@@ -53,6 +53,7 @@ async function main() {
     return;
   }
   const store = new Store(data.key);
+  // A ledger notes the retired answers when it is created, so the sitting needs a new one after the loading.
   await loadCountedMarks(new Ledger(data, store));
   const sitting = new Sitting(new Ledger(data, store), batched(() => draw(sitting)));
   connectButtons(sitting);
