@@ -9,8 +9,8 @@ import { createProgress } from "../lab/progress.js";
 import { createSaver } from "../lab/saving.js";
 import { createKeyList } from "../panels/keylist.js";
 import { createPredict } from "../panels/predict.js";
-import { countText, h, plainText, setAttrs } from "../shared/format.js";
-import { onePlays, watchRoom, watchTheme } from "../shared/host.js";
+import { countText, h, setAttrs } from "../shared/format.js";
+import { watchRoom, watchTheme } from "../shared/host.js";
 import { parts } from "../shared/parts.js";
 import { createPresenter } from "../shared/presenter.js";
 import { NO_KERNEL } from "../shared/requests.js";
@@ -18,13 +18,12 @@ import { createSession } from "../shared/session.js";
 import { codeRows, createThreadCode } from "./strip/code.js";
 import { createThreadFoot, threadKey, threadKeyRows, threadMenu } from "./strip/foot.js";
 import { createOrdering } from "./strip/order.js";
+import { createThreadPlayer } from "./strip/player.js";
 import { createThreadRemote } from "./strip/remote.js";
 import { createOrderResults, threadVerdicts } from "./strip/results.js";
 import { createThreadFitting } from "./strip/room.js";
 import { createThreadSteps } from "./strip/steps.js";
 /** @import { Shown } from "./strip/types.js" */
-
-const STEP_PLAYS_MS = 16;        // at speed 1; at a lab's usual speed that is 0.8 s
 
 parts.strip = { tabs: () => [], views: () => ({}), lab: (model, ...rest) => model.get("branches")[0].strip && createThreadLab(model, ...rest) };
 
@@ -57,7 +56,6 @@ function createThreadLab(model, root, uid, presenting) {
   const { threads } = store.branch.strip;
   let tableWanted = false;
   let room = {};
-  let timer = 0;
   let stops = [];
 
   const words = () => ({ sentence: store.branch.strip.moments[shown().step].says });
@@ -66,6 +64,8 @@ function createThreadLab(model, root, uid, presenting) {
   const noKernel = () => (narration.ended() ? "that needs the kernel" : spec.recorded ?? (session.live ? null : NO_KERNEL));
   const fixed = () => (spec.verbs.includes("timeout") ? null : "this lab shows one order only")
     ?? noKernel() ?? lockReason(store);
+  const player = createThreadPlayer(root, session, { shown, refresh, say, notice });
+  const { seek, play, pause } = player;
   const { choose, move, startOver } = createOrdering(session, { shown, seek, pause, notice, fixed });
   const turn = createThreadRemote(store, { shown, seek, stepOn: () => go.step(), onSlide: presenting });
   const fill = createPresenter(root, { presenting, turn, lettersAreOn: () => spec.shortcuts !== false });
@@ -80,7 +80,6 @@ function createThreadLab(model, root, uid, presenting) {
       refresh();
     },
   };
-  const only = onePlays(root, pause);
   const progress = createProgress(root, session);
   const predict = createPredict({ doc, store, spec, uid, say, noKernel: noKernel(), command: answer }, { focusPlay: () => foot.focus() });
   const code = createThreadCode(doc, threads, choose);
@@ -152,30 +151,6 @@ function createThreadLab(model, root, uid, presenting) {
     return { ok: true };
   }
 
-  function seek(wanted, playOn = false, goal = Infinity, longestMs = Infinity) {
-    if (store.locked && (playOn || wanted >= store.branch.strip.moments.length)) return notice("Answer first.");
-    const { moments } = store.branch.strip;
-    const step = Math.max(0, Math.min(moments.length - 1, wanted));
-    const { asking } = store;
-    session.placeCursor({ event: moments[step].event });
-    win.clearTimeout(timer);
-    store.playing = Number(playOn && step < Math.min(goal, moments.length - 1) && asking === store.asking);
-    if (store.playing) timer = win.setTimeout(() => seek(step + 1, true, goal, longestMs), Math.min(longestMs, STEP_PLAYS_MS / store.speed));
-    session.shareCursor();
-    notice("");
-    say(plainText(`${step ? `Step ${step}` : "Start"}: ${moments[step].says.slice(0, store.playing || store.asking ? 1 : 2).join(". ")}`));
-    refresh();
-  }
-
-  function play() {
-    only.announce();
-    seek((shown().step + 1) % store.branch.strip.moments.length, true);
-  }
-
-  function pause() {
-    if (store.playing) seek(shown().step);
-  }
-
   return {
     root,
     start() {
@@ -186,8 +161,7 @@ function createThreadLab(model, root, uid, presenting) {
       })];
     },
     destroy() {
-      win.clearTimeout(timer);
-      for (const stop of [...stops, only.destroy, calm.destroy, fill.destroy, narration.destroy, session.destroy]) stop();
+      for (const stop of [...stops, player.destroy, calm.destroy, fill.destroy, narration.destroy, session.destroy]) stop();
       root.remove();
     },
   };
