@@ -32,8 +32,11 @@ def anomalies(recording: Recording, steps: list[Step]) -> list[str]:
 def _missing_attributes(recording: Recording, steps: list[Step]) -> Iterator[str]:
     text = f"{recording.error} {getattr(recording.error, '__cause__', '')}"
     missing = re.search(r"'(\w+)' object has no attribute '(\w+)'", text)
-    if missing and any(step.function.startswith(f"{missing[1]}.") for step in steps):
-        yield f"`{missing[2]}` is read before it has a value."
+    if missing is None:
+        return
+    owner, name = missing.groups()
+    if any(step.function.startswith(f"{owner}.") for step in steps):
+        yield f"`{name}` is read before it has a value."
 
 
 def _unread_attributes(recording: Recording, steps: list[Step]) -> Iterator[str]:

@@ -61,9 +61,13 @@ def lines_of_call(call: Callable[[], object], exercise: str) -> list[Quotation]:
 def _read_by(frame: FrameType, code: str) -> list[str]:
     """Return the values that a line reads. A name that it only assigns still has its old value."""
     values = values_in(frame, _TARGETS.sub("", code))
-    return [
-        value for value in values if not value.partition(" = ")[2].startswith("<")
-    ]  # an object without a readable form
+    return [value for value in values if _is_readable(value)]
+
+
+def _is_readable(named_value: str) -> bool:
+    """Tell whether "name = value" says anything, unlike the default form of an object, which begins with "<"."""
+    _, _, value = named_value.partition(" = ")
+    return not value.startswith("<")
 
 
 def _trace(call: Callable[[], object], exercise: str) -> list[Quotation]:

@@ -37,7 +37,7 @@ def edits_of(function: ast.FunctionDef) -> Iterator[Edit]:
         if isinstance(node, ast.If | ast.While | ast.IfExp):
             yield Edit(node.test, ast.UnaryOp(ast.Not(), node.test))
         for number in _possible_numbers(node):
-            yield from (Edit(number, ast.BinOp(number, ast.Add(), ast.Constant(step))) for step in (1, -1))
+            yield from _off_by_one(number)
 
 
 def further_edits_of(function: ast.FunctionDef) -> Iterator[Edit]:
@@ -47,7 +47,7 @@ def further_edits_of(function: ast.FunctionDef) -> Iterator[Edit]:
         if isinstance(node, ast.expr | ast.stmt):
             yield from (Edit(node, new) for new in _other_forms(node))
         for number in _possible_bounds(node):
-            yield from (Edit(number, ast.BinOp(number, ast.Add(), ast.Constant(step))) for step in (1, -1))
+            yield from _off_by_one(number)
 
 
 def local_names(function: ast.FunctionDef) -> list[str]:
@@ -56,6 +56,10 @@ def local_names(function: ast.FunctionDef) -> list[str]:
     parameters = {node.arg for node in nodes if isinstance(node, ast.arg)}
     assigned = {node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
     return sorted(parameters | assigned)
+
+
+def _off_by_one(number: ast.expr) -> list[Edit]:
+    return [Edit(number, ast.BinOp(number, ast.Add(), ast.Constant(step))) for step in (1, -1)]
 
 
 def _other_operators(operator: ast.AST) -> list[ast.AST]:

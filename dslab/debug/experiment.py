@@ -54,12 +54,15 @@ def single_out(exercise: str, trial: Trial) -> Finding | None:
         return None
     experiment = _Experiment(trial, functions)
     try:
-        lines, reason = experiment.lines_that_mend(edits), _MENDS
+        lines = experiment.lines_that_mend(edits)
+        reason = _MENDS
         if not lines and trial.are_cheap:
-            lines, reason = experiment.conditions_that_err_both_ways(), _ERRS
+            lines = experiment.conditions_that_err_both_ways()
+            reason = _ERRS
         if not lines:  # the rarer slips only get what is left of the budget
             further = [edit for function in functions for edit in further_edits_of(function)]
-            lines, reason = experiment.lines_that_mend(further), _MENDS
+            lines = experiment.lines_that_mend(further)
+            reason = _MENDS
     except TrialSpentError:
         return None
     return Finding(trial.answer.__code__.co_filename, lines.pop(), reason) if len(lines) == 1 else None
@@ -134,19 +137,22 @@ class _Experiment:
         sample = wrong[:: len(wrong) // _MOST_WRONG + 1]
         lines = set()
         for branch in (node for node in ast.walk(self._module) if isinstance(node, ast.If | ast.IfExp)):
-            fixed = {value: self._changed(Edit(branch.test, ast.Constant(value))) for value in (True, False)}
-            cures = {self._cure(fixed, call) for call in sample}
+            forced = {value: self._changed(Edit(branch.test, ast.Constant(value))) for value in (True, False)}
+            cures = {self._cure(forced, call) for call in sample}
             if cures == {True, False}:
                 lines.add(branch.test.lineno)
         return lines
 
-    def _cure(self, fixed: dict[bool, Function], call: Any) -> bool | None:
-        return next((value for value, function in fixed.items() if self._accepts(function, call)), None)
+    def _cure(self, forced: dict[bool, Function], call: Any) -> bool | None:
+        """Return the value to which a condition must be forced to make this call right, or None if neither helps."""
+        return next((value for value, function in forced.items() if self._accepts(function, call)), None)
 
     def _is_right(self, function: Function) -> bool:
         for place, call in enumerate(self._calls):
             if not self._accepts(function, call):
-                self._calls.insert(min(place, 1), self._calls.pop(place))  # it is likely to refute the next one too
+                # This call is likely to refute the next copy too. Only the one that the answer fails stays before it.
+                del self._calls[place]
+                self._calls.insert(min(place, 1), call)
                 return False
         return True
 

@@ -143,16 +143,16 @@ def hint_in(
     own = [step for step in recording.steps if step.file in files]
     if not own:
         return None
+    symptoms = _symptoms(recording, event, stalled, monitor)
     if divergence and steps_in(recording, divergence.event):
-        symptoms = [divergence_symptom(recording, divergence), *_symptoms(recording, event, stalled, monitor)]
-    else:
-        symptoms = _symptoms(recording, event, stalled, monitor)
+        symptoms = [divergence_symptom(recording, divergence), *symptoms]
     first = symptoms[0]
     sentences = [symptom.sentence for symptom in symptoms if symptom.sentence]
     places = places_of(recording, files, exercise)
     quotable = [step for step in own if places[step.file] is not None]
     is_on_card = divergence is not None and first.event == divergence.event
-    pointer = point_at(recording, quotable, first, None if is_on_card else sentences[:1], places)
+    observations = None if is_on_card else sentences[:1]
+    pointer = point_at(recording, quotable, first, observations, places)
     if pointer and pointer.event == event and not is_on_card:
         pointer = replace(pointer, reason=" ".join([pointer.reason, *_sender(recording, first, places)]))
     sentences += anomalies(recording, own)[:MOST_ANOMALIES]
@@ -193,7 +193,7 @@ def _symptoms(recording: Recording, event: int | None, stalled: bool, monitor: M
     trace = recording.trace
     error = recording.error
     is_storm = isinstance(error, BudgetError) and not isinstance(error.__context__, HandlerTimeout)
-    if is_storm and event is None or stalled and not error:
+    if (is_storm and event is None) or (stalled and not error):
         event = None
     else:
         if event is None and (verdict := first_violation(trace, trace.always)):

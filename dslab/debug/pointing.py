@@ -15,8 +15,9 @@ from .recording import Path, Recording, Step
 from .symptoms import Symptom, steps_in
 from .watchpoints import name_of, overlap
 
-MOST_LINES, MOST_FACTS, VALUE_WIDTH = 6, 4, 90
-MOST_ORIGINS = 2
+MOST_LINES = 6  # that are quoted of one event
+MOST_ORIGINS = 2  # sentences on where the quoted lines got their values
+MOST_FACTS, VALUE_WIDTH = 4, 90
 
 
 def places_of(recording: Recording, files: Collection[str], exercise: str) -> dict[str, str | None]:
@@ -61,10 +62,12 @@ def point_at(
     ]
     event = recording.trace.events[quoted]
     cause = occasion(recording.trace, event)
-    is_told = quoted == symptom.event if observations is None else any(cause in sentence for sentence in observations)
+    is_on_card = observations is None and quoted == symptom.event
+    is_told = is_on_card or any(cause in sentence for sentence in observations or ())
     when = "in that step" if is_told else f"at {event.time_us // 1000} ms, when {cause}"
     which = "These lines" if len(shown) == len(runs) else "These are some of the lines that"
-    sentences = [*(observations or ()), f"{'This line' if len(shown) == 1 else which} ran {when}."]
+    subject = "This line" if len(shown) == 1 else which
+    sentences = [*(observations or ()), f"{subject} ran {when}."]
     if observations == []:
         sentences += _omissions(steps_in(recording, quoted))
     sentences += _origins(recording, runs[:MOST_LINES], own)[:MOST_ORIGINS]

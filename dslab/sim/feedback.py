@@ -9,6 +9,7 @@ from typing import Any
 
 Fact = str | tuple[str, str]  # a line as it stands, or a row with a label and a value
 QUESTION = "Question: "
+FOLLOWS = "What follows"  # the label of the row that tells the harm
 ADVICE = "This advice does not affect your points."
 WARNING = "This answer may fail in the grader."
 _LABEL = len("Your server")  # the narrowest column of labels
@@ -46,8 +47,10 @@ class Condition:
         return self.words
 
 
-def feedback_lines(*facts: Fact, question: str = "") -> list[str]:
-    """The facts, with the values of all rows in one column. A question follows after an empty line."""
+def feedback_lines(*facts: Fact, harm: str = "", question: str = "") -> list[str]:
+    """The facts and any harm, with the values of all rows in one column. A question follows after an empty line."""
+    if harm:
+        facts = (*facts, (FOLLOWS, harm))
     width = max([_LABEL, *(len(fact[0]) for fact in facts if isinstance(fact, tuple))])
     lines = [fact if isinstance(fact, str) else _row(*fact, width) for fact in facts]
     return [*lines, "", QUESTION + question] if question else lines

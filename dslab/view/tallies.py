@@ -28,6 +28,7 @@ from .words import payload
 
 COUNTING_WORDS = frozenset({"election", "log", "ballots", "agreement", "quorum"})
 SINGULARS = {"copies": "copy", "replies": "reply"}
+# How many of its two counts, of prepares and then of commits, a slot in PBFT has completed.
 PBFT_STAGES = {"pre-prepared": 0, "prepared": 1, "committed": 2, "executed": 2}
 
 Fields = dict[str, Any]
@@ -73,7 +74,8 @@ class Tallies:
     """Keeps the tallies of a run up to date. `quorums` holds the number that each server's own code waits for."""
 
     def __init__(self, messages: Sequence[MessageRecord], quorums: Mapping[str, int]) -> None:
-        self._messages, self._quorums = messages, quorums
+        self._messages = messages
+        self._quorums = quorums
         self._fields: dict[str, Fields] = {}  # of each server, before its next event
         self._waiting: dict[str, Tally] = {}
         self._requests: defaultdict[tuple[str, str], list[Request]] = defaultdict(list)  # by voter and candidate
@@ -157,7 +159,8 @@ class Tallies:
         request = self._answered.get(got.id) if got and got.fields.get("granted") is False else None
         if ongoing and request and got and request.term == term_of(old):
             is_known = got.source in ongoing.counted or got.source in map(_refuser, ongoing.refusals)
-            ongoing = ongoing if is_known else ongoing._replace(refusals=(*ongoing.refusals, request.reason))
+            if not is_known:
+                ongoing = ongoing._replace(refusals=(*ongoing.refusals, request.reason))
         if node.term != term_of(old) or node.role not in ("candidate", "leader"):
             if ongoing and ongoing.refusals and node.role != "candidate":
                 yield ongoing._replace(status="lost")
@@ -173,7 +176,8 @@ class Tallies:
             return
         voters, need = _electorate(node.fields, self._quorums.get(node.id), scene)
         counted = tuple(name for name in counted if name in voters)
-        refusals = tuple(reason for reason in (ongoing.refusals if ongoing else ()) if _refuser(reason) not in counted)
+        known_refusals = ongoing.refusals if ongoing else ()
+        refusals = tuple(reason for reason in known_refusals if _refuser(reason) not in counted)
         yield Tally("votes", f"term {node.term}", counted, need, "reached" if node.leads else "waiting", refusals)
 
 
@@ -188,12 +192,14 @@ def tallies_of(reading: Reading, quorums: Mapping[str, int]) -> dict[int, list[T
 
 def _reason(voter: NodeScene, request: MessageRecord) -> str:
     """Says which of Raft's rules forbids a vote, once the voter has handled the request. Faulty code may have none."""
-    term, choice = term_of(request.fields), voter.fields["voted_for"]
+    term = term_of(request.fields)
+    choice = voter.fields["voted_for"]
     if voter.term > term:
         return f"{voter.id} was in term {voter.term}"
     if voter.term == term and choice not in (None, request.source):
         return f"{voter.id} voted for {'itself' if choice == voter.id else choice}"
-    if recency(voter) > (index_of(request.fields["last_term"]), index_of(request.fields.get("last_index"))):
+    candidate_recency = index_of(request.fields["last_term"]), index_of(request.fields.get("last_index"))
+    if recency(voter) > candidate_recency:
         return f"{voter.id} had a newer log"
     return f"{voter.id} refused"
 
@@ -216,8 +222,10 @@ def _electorate(fields: Fields, quorum: int | None, scene: Scene) -> tuple[Itera
     members = fields.get("configuration")
     if not isinstance(members, dict):
         return scene.servers, quorum
-    voters, outgoing = _servers(members.get("voters"), scene), _servers(members.get("outgoing"), scene)
-    return {*voters, *outgoing}, None if outgoing else len(voters) // 2 + 1
+    voters = _servers(members.get("voters"), scene)
+    outgoing = _servers(members.get("outgoing"), scene)
+    need = None if outgoing else len(voters) // 2 + 1
+    return {*voters, *outgoing}, need
 
 
 def _copies(node: NodeScene, old: Fields, quorum: int | None, scene: Scene) -> Iterator[Tally]:
@@ -260,22 +268,27 @@ def _phases(node: NodeScene, old: Fields, got: MessageRecord | None, quorum: int
     """Counts the prepares and commits of a replica in PBFT. Of the slots that wait, only the lowest has a tally."""
     earlier = _records(old.get("slots"))
     reached, waiting = [], []
-    for number, slot in sorted(_records(node.fields.get("slots")).items(), key=lambda item: (len(item[0]), item[0])):
+    slots = _records(node.fields.get("slots"))
+    for number in sorted(slots, key=lambda digits: (len(digits), digits)):  # so that "10" follows "9"
+        slot = slots[number]
         stage = PBFT_STAGES.get(str(slot.get("state")))
         before = earlier.get(number, {})
-        if stage is None or slot.get("view") != node.term or (stage == 2 and before.get("state") == slot["state"]):
+        was_decided = stage == PBFT_STAGES["committed"] and before.get("state") == slot["state"]
+        if stage is None or slot.get("view") != node.term or was_decided:
             continue
         stage_before = PBFT_STAGES.get(str(before.get("state")), 0) if before.get("view") == slot["view"] else 0
         # The primary sends no prepare, because its pre-prepare takes that place in the quorum.
-        for phase, (noun, need) in enumerate([("prepares", quorum and quorum - 1), ("commits", quorum)]):
+        needs = {"prepares": quorum and quorum - 1, "commits": quorum}
+        for phase, (noun, need) in enumerate(needs.items()):
             digests = slot[noun] if isinstance(slot.get(noun), dict) else {}
             counted = _servers({name: digest == slot.get("digest") for name, digest in digests.items()}, scene)
             refusals = tuple(f"{name} named another request" for name in digests if name not in counted)
             tally = Tally(noun, f"#{number}", counted, need, "waiting", refusals)
             is_cause = got is not None and str(got.fields.get("sequence")) == number and got.source in counted
+            has_enough = bool(need and len(counted) >= need)
             if phase == stage and node.role != "changing view":
                 waiting.append(tally)
-            elif stage_before <= phase < stage and old and (is_cause or len(counted) >= (need or len(digests) + 1)):
+            elif stage_before <= phase < stage and old and (is_cause or has_enough):
                 reached.append(tally._replace(status="reached"))
     return reached + waiting[:1]
 

@@ -16,8 +16,8 @@ from types import SimpleNamespace
 from typing import Any, NamedTuple
 
 from dslab.sim import DslabError
+from dslab.sim.feedback import FOLLOWS, Verbatim
 from dslab.sim.feedback import Condition as Condition
-from dslab.sim.feedback import Verbatim
 from dslab.sim.frames import source_line
 from dslab.sim.message import STAY_FROZEN
 from dslab.sim.watchdog import HandlerTimeout, watched
@@ -33,6 +33,8 @@ MAX_SHOWN = 300  # characters of a value
 MAX_IN_SENTENCE = 60  # characters of a call; a longer one gets a row of its own
 MOST_TRIED = 500  # situations that an experiment adds to those that were tried before the failure
 ROUNDING = 1e-12  # by which a result may differ from an expected float, relatively or absolutely
+# What code that inspects a result raises if the result has the wrong form, as None has.
+_WRONG_FORM = (TypeError, ValueError, LookupError, AttributeError)
 
 # Values are equal only if they are of one kind: True is not 1, but 2.0 is 2 and a Counter is a dictionary.
 _KINDS: dict[str, Any] = {
@@ -266,7 +268,7 @@ def _matches(found: Any, wanted: Any) -> bool:
 def _holds(condition: Condition, found: Any) -> bool:
     try:
         return bool(condition.holds(found))
-    except (TypeError, ValueError, LookupError, AttributeError):  # the result has the wrong form, as None has
+    except _WRONG_FORM:
         return False
 
 
@@ -328,6 +330,11 @@ def call_text(answer: Callable[..., Any], arguments: tuple[Any, ...]) -> str:
     return f"{name}({', '.join(map(_shown, arguments))})"
 
 
+def fits_in_sentence(call: str) -> bool:
+    """Tell whether a call can be quoted in backticks inside a sentence."""
+    return len(call) <= MAX_IN_SENTENCE and "`" not in call
+
+
 def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: Any) -> CheckFailed:
     """What a student reads about a wrong result."""
     line = _answer_line(found.error) if isinstance(found, Raised) else None
@@ -335,7 +342,7 @@ def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: An
     call = call_text(answer, case.arguments)
     outcome = outcome_of(found) if isinstance(found, Raised) else f"returns {outcome_of(found)}"
     is_class = isinstance(getattr(answer, "__wrapped__", None), type)  # nobody calls that, so the story tells the case
-    is_short = not is_class and len(call) <= MAX_IN_SENTENCE and "`" not in call
+    is_short = not is_class and fits_in_sentence(call)
     if is_class:
         rows = [("Expected", expected), ("Your code", outcome_of(found))]
         observed = f"Your code {outcome}" if isinstance(found, Raised) else f"Your code produces {outcome_of(found)}"
@@ -355,9 +362,9 @@ def _harm(case: Situation, found: Any) -> list[tuple[str, str]]:
     """Return the row on what a wrong result leads to. A result of the wrong form leads nowhere."""
     is_comparable = isinstance(case.expected, Condition) or _kind(found) == _kind(case.expected)
     if case.harm and is_comparable and not isinstance(found, Raised):
-        with suppress(TypeError, ValueError, LookupError, AttributeError):  # its items have the wrong form
+        with suppress(*_WRONG_FORM):
             if harm := case.harm(_plain(found)):
-                return [("What follows", harm)]
+                return [(FOLLOWS, harm)]
     return []
 
 

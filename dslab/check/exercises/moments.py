@@ -7,17 +7,16 @@ from collections.abc import Callable
 from functools import partial, wraps
 from typing import Any, NamedTuple
 
-from dslab.check.exercises.calls import MAX_IN_SENTENCE, Raised, call_again, call_answer, call_text, outcome_of
+from dslab.check.exercises.calls import Raised, call_again, call_answer, call_text, fits_in_sentence, outcome_of
 from dslab.check.exercises.divergence import Divergence, occasion
 from dslab.check.exercises.feedback import CheckFailed, Moment
 from dslab.check.exercises.printed import captured
 from dslab.check.invariants import first_violation
 from dslab.sim import Node, Trace
-from dslab.sim.feedback import Fact, Verbatim
+from dslab.sim.feedback import FOLLOWS, Fact, Verbatim
 
 Function = Callable[..., Any]
 Decision = Any  # that of `protocols/returned.py`, which this layer may not import
-FOLLOWS = "What follows"  # the label of the row that tells the harm
 _MOST_CALLS = 400  # different ones that are judged
 
 
@@ -79,13 +78,17 @@ def add_harm(failed: CheckFailed, trace: Trace, wrong_event: int) -> None:
     harm_us = verdict.time_us or trace.events[verdict.event].time_us
     is_same_step = (verdict.event, harm_us) == (event.id, event.time_us)
     when = "In the same step" if is_same_step else f"At {harm_us // 1000} ms"
-    other_facts = [fact for fact in failed.details if fact[0:1] != (FOLLOWS,)]
+    other_facts = [fact for fact in failed.details if not _tells_harm(fact)]
     failed.details = [(FOLLOWS, f"{when}, {verdict.violation.text}."), *other_facts]
 
 
 def harm_text(failed: CheckFailed) -> str:
     """Return what the card says about the harm, or "" if it has no such row."""
-    return next((fact[1] for fact in failed.details if fact[0:1] == (FOLLOWS,)), "")
+    return next((fact[1] for fact in failed.details if _tells_harm(fact)), "")
+
+
+def _tells_harm(fact: Fact) -> bool:
+    return isinstance(fact, tuple) and fact[0] == FOLLOWS
 
 
 def accepts(decision: Decision, function: Function, arguments: tuple[Any, ...]) -> bool:
@@ -126,28 +129,30 @@ def _current_event() -> int | None:
 def _quoted_call(node: str | None, answer: Function, arguments: tuple[Any, ...], found: Any) -> tuple[str, str]:
     """Return what happened, and the call if it is too long for that sentence."""
     call = call_text(answer, arguments)
-    if len(call) <= MAX_IN_SENTENCE and "`" not in call:
+    if fits_in_sentence(call):
         return f"{node} calls `{call}`, which returns {outcome_of(found)}.", ""
     return f"{node} calls your function, which returns {outcome_of(found)}.", Verbatim(call)
 
 
 def _harmful_event(failed: CheckFailed, trace: Trace) -> int:
+    """Return the event that violates the property, or the length of the run if only its end shows the harm."""
     verdict = failed.verdict
     return verdict.event if verdict and verdict.kind == "always" and verdict.event is not None else len(trace)
 
 
 def _open(failed: CheckFailed, trace: Trace, moment: Moment, happened: str, expected: str, rows: list[Fact]) -> None:
+    """Let the card begin with what happened at this moment, and end with the violation that follows from it."""
     assert failed.verdict is not None
     assert failed.verdict.violation is not None
-    harm = _harmful_event(failed, trace)
-    if moment.event > harm:
+    harmful_event = _harmful_event(failed, trace)
+    if moment.event > harmful_event:  # a later step cannot be the cause
         return
-    if harm == len(trace):
+    if harmful_event == len(trace):
         when = "When the run ends"
-    elif harm == moment.event:
+    elif harmful_event == moment.event:
         when = "In the same step"
     else:
-        when = f"At {trace.events[harm].time_us // 1000} ms"
+        when = f"At {trace.events[harmful_event].time_us // 1000} ms"
     failed.moment = moment
     failed.observed = f"At {trace.events[moment.event].time_us // 1000} ms, {happened}"
     failed.expected = expected

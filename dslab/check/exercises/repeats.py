@@ -45,9 +45,10 @@ def repeatable(
         except CheckFailed as failed:
             if failed.trial or is_grading() or is_in_grader() or len(arguments) <= answers:
                 raise
-            if all(map(_is_known, [*arguments[1 + answers :], *options.values()])):
-                trial = _trial(partial(check, **options), arguments, _place_of_answer(failed, arguments, answers))
-                failed.trial = trial and trial._replace(modules=modules)
+            settings = [*arguments[1 + answers :], *options.values()]  # all but the exercise's id and the answer
+            if all(map(_is_known, settings)):
+                place = _place_of_answer(failed, arguments, answers)
+                failed.trial = _trial(partial(check, **options), arguments, place, modules)
             raise
 
     return check_and_offer_trial
@@ -69,11 +70,14 @@ def _is_known(argument: object) -> bool:
 
 def _place_of_answer(failed: CheckFailed, arguments: Sequence[Any], answers: int) -> int:
     """Return the position of the function that made the failing call, or else of the first one."""
-    called = next(iter(getattr(failed.call, "args", ())), None)
+    bound = getattr(failed.call, "args", ())  # `call` is usually a partial, whose first argument is the function
+    called = bound[0] if bound else None
     return next((place for place in range(1, 1 + answers) if arguments[place] is called), 1)
 
 
-def _trial(check: Callable[..., str], arguments: Sequence[Any], place: int) -> Trial | None:
+def _trial(check: Callable[..., str], arguments: Sequence[Any], place: int, modules: Sequence[str]) -> Trial | None:
+    """Return a trial whose only call is the whole check, with a changed copy at this position in its arguments."""
+    name = arguments[0]
     answer = arguments[place]
     wrap = next((exercise.server_with for exercise in arguments[place + 1 :] if hasattr(exercise, "server_with")), None)
     is_wrapped = isinstance(answer, type) and wrap is not None and answer.__module__ == wrap.__module__
@@ -85,9 +89,9 @@ def _trial(check: Callable[..., str], arguments: Sequence[Any], place: int) -> T
     def passes(function: Function) -> bool:
         changed = list(arguments)
         changed[place] = wrap(function) if wrap and is_wrapped else function
-        return check(*changed).startswith(f"{arguments[0]}: right")
+        return check(*changed).startswith(f"{name}: right")
 
-    return Trial(answer, [passes], _Repeats().accepts, are_cheap=False)
+    return Trial(answer, [passes], _Repeats().accepts, are_cheap=False, modules=modules)
 
 
 class _Repeats:
@@ -124,10 +128,11 @@ class _Repeats:
 @contextmanager
 def _unnoticed() -> Iterator[None]:
     """Keep the random numbers and what `show_printed` shows as the student's own failure has left them."""
-    latest, dice = printed._latest, random.getstate()
+    latest = printed._latest
+    random_state = random.getstate()
     try:
         with printed.captured():
             yield
     finally:
         printed._latest = latest
-        random.setstate(dice)
+        random.setstate(random_state)

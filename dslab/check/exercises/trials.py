@@ -48,13 +48,14 @@ def explain_run(failed: CheckFailed, answer: Function, cluster: Any, runs: Seque
 def report_wrong_call(failed: CheckFailed, answer: Function, cluster: Any, judged: Judged) -> None:
     """Open a graded run at its wrong call, and add that call to the report, which is all that a grader shows."""
     decision = getattr(cluster, "decision", None)
-    if not decision or not moments.open_at_wrong_call(failed, answer, decision, partial(_same_run, failed, judged)):
+    if not decision:
+        return
+    calls = moments.open_at_wrong_call(failed, answer, decision, partial(_same_run, failed, judged))
+    if not calls:
         return
     given = [fact for fact in failed.details if fact[0] == "Given"]
     rows = feedback_lines(*given, ("Expected", failed.expected))
-    call = folded("The first wrong decision:", f"  {failed.observed}", *rows)
-    facts, gap, rest = str(failed).partition("\n\n")
-    failed.args = (f"{facts}\n\n{call}{gap}{rest}",)
+    failed.insert_paragraph(folded("The first wrong decision:", f"  {failed.observed}", *rows))
 
 
 def _same_run(failed: CheckFailed, judged: Judged, function: Function) -> Trace | None:

@@ -80,7 +80,8 @@ def find_failure(
     _check_arguments(system, runs, seed, until, events, cases)
     if system.clients and getattr(system.classes[system.clients[0]], "asks_programs", False):
         return _run_search(_of_programs(system, kinds, workload, until, events), runs, seed, cases, shorten, progress)
-    chosen, drawn_from = _choose_actions(system, offer := _offer_of(system), kinds, workload)
+    offer = _offer_of(system)
+    chosen, drawn_from = _choose_actions(system, offer, kinds, workload)
     commands, requests = noting(drawn_from)
     users_requests = requests if workload is not None and _is_called_by_user() else ()
     _refuse_misread(users_requests, system)

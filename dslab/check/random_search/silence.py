@@ -26,11 +26,10 @@ class Requests:
         self._examples: dict[tuple[str, str], Action] = {}  # by client and form of the command
         self._answered: set[tuple[str, str]] = set()
         self._suspects: list[tuple[int, Case]] = []  # the runs that ended with the longest waits, in µs
-        # A check says with its own goals what is due after the faults, and this goal has judged the requests already.
-        has_own_goals = every_request_is_answered in system.after_faults or (
-            system.after_faults and not is_outside_checks()
-        )
-        self._must_recover = system.replies == "always" and not has_own_goals
+        is_judged_already = every_request_is_answered in system.after_faults
+        # A check says with its own goals what is due after the faults.
+        check_has_goals = bool(system.after_faults) and not is_outside_checks()
+        self._must_recover = system.replies == "always" and not is_judged_already and not check_has_goals
 
     def observe(self, case: Case, trace: Trace) -> None:
         """Records the requests of a random run that has passed."""

@@ -87,7 +87,8 @@ def only_the_last_plan_remains(world: World) -> bool | str:
     return f"the active plan is {dns.active} and the stored ones are {sorted(dns.plans)}, not just plan {LAST_PLAN}"
 
 
-PROPERTY, GOAL = name_has_an_address, only_the_last_plan_remains
+PROPERTY = name_has_an_address
+GOAL = only_the_last_plan_remains
 
 HISTORIES = [
     ("Plan 2 replaces plan 1.", [(1, [1]), (2, [1, 2]), (2, [2])], "What do you return if nothing is wrong?"),
@@ -105,8 +106,8 @@ HISTORIES = [
 ]
 
 
-def _case(name: str, story: str, question: str, *schedule: dict[str, Any]) -> Case:
-    return Case(name, story, list(schedule), until=1_500, nodes=4, clients=0, question=question)
+def _case(name: str, story: str, question: str, schedule: list[dict[str, Any]]) -> Case:
+    return Case(name, story, schedule, until=1_500, nodes=4, clients=0, question=question)
 
 
 def _delay(ms: int, updater: str, latency: int) -> dict[str, Any]:
@@ -116,30 +117,30 @@ def _delay(ms: int, updater: str, latency: int) -> dict[str, Any]:
 _WHICH_IS_ACTIVE = "Which plan is active when the `Clean` arrives?"
 
 CASES = [
-    _case("calm", "Nothing is delayed.", "Is the active plan stored after every step?"),
+    _case("calm", "Nothing is delayed.", "Is the active plan stored after every step?", []),
     _case(
         "paused-updater",
         "u1 is paused with plan 1, and resumes just after u2 has applied plan 2.",
         _WHICH_IS_ACTIVE,
-        *(at(10, "pause", node="u1"), at(260, "resume", node="u1")),
+        [at(10, "pause", node="u1"), at(260, "resume", node="u1")],
     ),
     _case(
         "very-old-plan",
         "The `Apply` for plan 1 is so slow that it arrives just after the one for plan 4.",
         _WHICH_IS_ACTIVE,
-        _delay(0, "u1", 640),
+        [_delay(0, "u1", latency=640)],
     ),
     _case(
         "late-clean",
         "The `Clean` that follows plan 2 arrives only after plan 3 has been applied and plan 2 deleted.",
         "What does a late `Clean` tell you about the plans that exist now?",
-        _delay(270, "u2", 280),
+        [_delay(270, "u2", latency=280)],
     ),
     _case(
         "old-plan-returns",
         "The `Apply` for plan 1 arrives after plan 2's `Clean`.",
         "Is the active plan stored after every step?",
-        _delay(0, "u1", 320),
+        [_delay(0, "u1", latency=320)],
     ),
 ]
 

@@ -55,7 +55,8 @@ def followers_catch_up(world: World) -> bool | str:
     return True
 
 
-PROPERTY, GOAL = same_entries_same_data, followers_catch_up
+PROPERTY = same_entries_same_data
+GOAL = followers_catch_up
 
 HISTORIES = [
     ("The followers agree.", [("n1", 1, 5), ("n2", 1, 5)], "What does your function return if nothing is wrong?"),

@@ -69,7 +69,7 @@ def record(world: World, history: list[tuple[int, str]]) -> None:
 
 def never_overdrawn(history: list[tuple[int, str]]) -> str | None:
     """The bank pays out no more than the account held."""
-    payments = [entry[0] for entry in history if entry[1] == "paid"]
+    payments = [coins for coins, outcome in history if outcome == "paid"]
     if sum(payments) <= OPENING_BALANCE:
         return None
     return f"the clients have received {sum(payments)} coins from an account that held {OPENING_BALANCE}"
@@ -86,7 +86,8 @@ def pays_what_it_can(world: World) -> bool | str:
     return True
 
 
-PROPERTY, GOAL = never_overdrawn, pays_what_it_can
+PROPERTY = never_overdrawn
+GOAL = pays_what_it_can
 
 HISTORIES = [
     ("One withdrawal was paid.", [(60, "paid")], "What does your function return if nothing is wrong?"),
@@ -108,35 +109,36 @@ def withdraw(ms: int, customer: int, amount: int) -> dict[str, Any]:
     return at(ms, "request", client=f"c{customer}", to=f"site{customer}", command=f"withdraw {amount}")
 
 
-def _case(name: str, story: str, question: str, *schedule: dict[str, Any]) -> Case:
-    return Case(name, story, list(schedule), until=4_000, clients=2, question=question)
+def _case(name: str, story: str, question: str, schedule: list[dict[str, Any]]) -> Case:
+    return Case(name, story, schedule, until=4_000, clients=2, question=question)
 
+
+_SLOW_LEDGER = at(0, "delay_next", source="ledger", target="site1", latency=2_000)
 
 CASES = [
     _case(
         "in-turn",
         "The clients withdraw 60, 60 and 40 coins, one after another.",
         "Does every withdrawal get an `Outcome`, and is each payment subtracted exactly once?",
-        *(withdraw(0, 1, 60), withdraw(200, 2, 60), withdraw(400, 2, 40)),
+        [withdraw(0, 1, 60), withdraw(200, 2, 60), withdraw(400, 2, 40)],
     ),
     _case(
         "too-much",
         "Both clients ask for 60 coins at the same time. Later, c1 asks for 40.",
         "The ledger can pay only one of the first two withdrawals. What does each client hear?",
-        *(withdraw(0, 1, 60), withdraw(0, 2, 60), withdraw(400, 1, 40)),
+        [withdraw(0, 1, 60), withdraw(0, 2, 60), withdraw(400, 1, 40)],
     ),
     _case(
         "just-enough",
         "The clients ask for 70 and 30 coins at the same time. Later, both ask for one more.",
         "The account covers the first two withdrawals exactly. What does each client hear?",
-        *(withdraw(0, 1, 70), withdraw(0, 2, 30), withdraw(400, 1, 1), withdraw(400, 2, 1)),
+        [withdraw(0, 1, 70), withdraw(0, 2, 30), withdraw(400, 1, 1), withdraw(400, 2, 1)],
     ),
     _case(
         "slow-debit",
         "The ledger's first answer to site1 takes two seconds. Meanwhile, c2 asks for 30 coins, and then for 21.",
         "What can happen to the balance between a `Check` and its `Debit`?",
-        at(0, "delay_next", source="ledger", target="site1", latency=2_000),
-        *(withdraw(0, 1, 50), withdraw(100, 2, 30), withdraw(300, 2, 21)),
+        [_SLOW_LEDGER, withdraw(0, 1, 50), withdraw(100, 2, 30), withdraw(300, 2, 21)],
     ),
 ]
 

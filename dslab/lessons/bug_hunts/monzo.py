@@ -54,7 +54,7 @@ def record(world: World, history: list[tuple[str, str, str]]) -> None:
 def reads_are_current(history: list[tuple[str, str, str]]) -> str | None:
     """Every read returns the value that was last written to its key."""
     for place, (kind, key, found) in enumerate(history):
-        written = [entry[2] for entry in history[:place] if entry[:2] == ("write", key)]
+        written = [value for did, its_key, value in history[:place] if did == "write" and its_key == key]
         expected = written[-1] if written else MISSING
         if kind == "read" and found != expected:
             return f"a read of {key} returned {found!r} instead of {expected!r}"
@@ -66,7 +66,8 @@ def new_server_takes_over(world: World) -> bool | str:
     return world.nodes["old"].moved == "y" or "the new server has not claimed y"
 
 
-PROPERTY, GOAL = reads_are_current, new_server_takes_over
+PROPERTY = reads_are_current
+GOAL = new_server_takes_over
 
 _WRITE = ("write", "x", "1")
 HISTORIES = [

@@ -142,7 +142,9 @@ def _soon(site: Site, slack: float) -> Situation:
 
 def _draw_network(random: Random) -> tuple[int, int, int]:
     slowest = random.choice((2, 10, 40, 150, 400))
-    return random.randint(1, slowest), slowest, random.choice((10, 50, 100, 250, 700))
+    fastest = random.randint(1, slowest)
+    heartbeat = random.choice((10, 50, 100, 250, 700))
+    return fastest, slowest, heartbeat
 
 
 def _safe_ranges(fastest: float, slowest: float, heartbeat: float) -> Condition:

@@ -543,7 +543,8 @@ def old_empty_answers(d: Director) -> None:
     d.tell(f"{a} reads a key that has no value, and then misses a write of that key. Just after it receives a second "
            "read, late duplicates of the earlier replies arrive.",
            f"How can {a} tell which request a reply of \"no value\" belongs to?")
-    key, inward = d.key(), d.links(None, [a])
+    key = d.key()
+    inward = d.links(None, [a])
     d.change(inward, duplicate=1)
     d.hold(inward, copies=True)
     d.wait(d.read(a, key))

@@ -159,7 +159,8 @@ def _setting(case: Case) -> str:
     if len(commands) > MOST_TOLD:
         parts.append(count(len(commands), "request"))
     elif commands:
-        parts.append(f"{'requests' if commands[1:] else 'a request'} ({', '.join(commands)})")
+        noun = "a request" if len(commands) == 1 else "requests"
+        parts.append(f"{noun} ({', '.join(commands)})")
     faults = Counter(action["do"] for action in case.schedule if action["do"] in FAULTS)
     for kind, number in faults.items():
         parts.append(f"{number} crashes" if kind == "crash" and number > 1 else count(number, FAULTS[kind]))

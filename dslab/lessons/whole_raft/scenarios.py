@@ -19,8 +19,10 @@ from .steering import NEW_KEY, Missed, Run
 OWN_KEY = {"c1": "x", "c2": "y", "c3": "z", "c4": "w"}
 WRITERS = ["c2", "c3", "c4"]
 MOST_REPEATED = 40      # old messages that one run delivers again
-# These return False, None and (after SET_EMPTY) an empty string, which a careless table takes for "no result yet".
-FAILED_SWAP, MISSING_KEY, EMPTY_KEY = "s:ann>bob", "y", "e"
+# A careless table takes the results of these three commands for "no result yet".
+FAILED_SWAP = "s:ann>bob"       # returns False
+MISSING_KEY = "y"               # returns None
+EMPTY_KEY = "e"                 # returns an empty string, after SET_EMPTY
 SET_EMPTY = "e:>"       # a compare-and-set, because the checker's model for other keys treats "" and None as equal
 
 

@@ -13,7 +13,8 @@ from .lab import ZooKeeperLab
 from .recipes import polling_lock
 from .stage import LINE
 
-HOLDER, WAITING = "c1", ("c2", "c3", "c4")
+HOLDER = "c1"
+WAITING = ("c2", "c3", "c4")
 SECONDS = 2
 _SESSION = 60  # seconds, so that no session expires on a busy machine
 

@@ -157,7 +157,8 @@ _KEYS = ("jam", "tea")
 def _draw_steps(random: Random) -> tuple[list[_Step]]:
     steps: list[_Step] = []
     for _ in range(random.randint(2, 13)):
-        replica, key = random.choice(("n1", "n2", "n3")), random.choice(_KEYS)
+        replica = random.choice(("n1", "n2", "n3"))
+        key = random.choice(_KEYS)
         from_others = [number for number, step in enumerate(steps, 1) if step.replica != replica]
         if from_others and random.random() < 0.5:
             steps.append(_Step(replica, "merge", sent_after=random.choice(from_others)))

@@ -182,11 +182,15 @@ def lost_databases(seed: int = 1) -> list[LostDatabase]:
     which servers fail and which requests arrive.
     """
     draw, trials = stream("lost databases", seed).random, []
-    for lose, crash in (0, 0), (1, 0), (0, 1), (6, 0), (5, 1), (4, 0), (3, 0), (5, 0), (2, 1), (2, 2), (1, 3):
+
+    def drawn(kind: type[LostDatabase], lose: int, crash: int) -> LostDatabase:
         names = sorted(server_names(cases.SHOP_SERVERS), key=lambda _: draw())
-        trials.append(LostDatabase(sorted(names[:lose]), sorted(names[lose:lose + crash]), seed))
+        return kind(sorted(names[:lose]), sorted(names[lose:lose + crash]), seed)
+
+    for lose, crash in (0, 0), (1, 0), (0, 1), (6, 0), (5, 1), (4, 0), (3, 0), (5, 0), (2, 1), (2, 2), (1, 3):
+        trials.append(drawn(LostDatabase, lose, crash))
     for crash in range(4):
-        for lose in [*range(cases.SHOP_SERVERS - crash + 1)] * 3:
-            names = sorted(server_names(cases.SHOP_SERVERS), key=lambda _: draw())
-            trials.append(_SingleCall(sorted(names[:lose]), sorted(names[lose:lose + crash]), seed))
+        running = cases.SHOP_SERVERS - crash
+        for _ in range(3):  # each round draws which servers fail anew
+            trials += [drawn(_SingleCall, lose, crash) for lose in range(running + 1)]
     return trials

@@ -20,7 +20,8 @@ def _draw(random: Random) -> tuple[str, list[str], int, int]:
     servers = random.sample(SERVERS, random.randint(1, 4))
     name = random.choice(servers if random.random() < 0.7 else SERVERS)
     writes = random.randint(0, 5)
-    return name, servers, writes, random.randint(0, writes)
+    acknowledged = random.randint(0, writes)
+    return name, servers, writes, acknowledged
 
 
 def _after_change(server: Any, name: str, servers: list[str], writes: int, acknowledged: int) -> dict[str, list[Any]]:
@@ -68,4 +69,4 @@ def _story(name: str, servers: list[str], writes: int, acknowledged: int) -> str
     )
 
 
-SPECIFICATION = Specification(_draw, _allowed, 60, _story, through=_after_change)
+SPECIFICATION = Specification(_draw, _allowed, draws=60, story=_story, through=_after_change)

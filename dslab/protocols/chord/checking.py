@@ -118,5 +118,4 @@ def _why_forgotten(case: Case, trace: Trace, name: str, forgotten: str, time_us:
 
 
 def _lines(expected: str, found: str, question: str, harm: str = "") -> list[str]:
-    follows = [("What follows", harm)] if harm else []
-    return feedback_lines(("Expected", expected), ("Your server", found), *follows, question=question)
+    return feedback_lines(("Expected", expected), ("Your server", found), harm=harm, question=question)

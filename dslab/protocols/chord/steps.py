@@ -325,7 +325,9 @@ def _draw_round(random: Random) -> tuple[_Round]:
     after_successor = [*clockwise[place + 1:], "n1", *clockwise[:place]]
     their_list = sorted(random.sample(after_successor, random.randint(1, 3)), key=after_successor.index)
     reply = PredecessorIs(random.choice([None, *after_successor]), their_list)
-    return (_Round(ring, absent, known[-1], successors, reply, random.choice(clockwise)),)
+    predecessor = known[-1]
+    notifier = random.choice(clockwise)
+    return (_Round(ring, absent, predecessor, successors, reply, notifier),)
 
 
 def _after_round(server: type[Skeleton], case: _Round) -> dict[str, Any]:

@@ -281,7 +281,8 @@ def _draw_copies(random: Random) -> tuple[list[tuple[int, str]], dict[str, str],
     servers = sorted({server for _, server in points})
     hosts = {server: random.choice("abcde") for server in servers}
     position = (random.choice(places) + random.choice((-1, 0, 1))) % 2**BITS
-    return points, hosts, position, random.randint(1, 5)
+    copies = random.randint(1, 5)
+    return points, hosts, position, copies
 
 
 def _copies_harm(points: list[tuple[int, str]], hosts: dict[str, str], position: int, copies: int, found: Any) -> str:

@@ -134,11 +134,12 @@ def _draw_gaps(name: str, slower: int, random: Random) -> tuple[list[int]]:
     gaps = [rhythm.every + random.randint(-rhythm.jitter, rhythm.jitter) for _ in range(length)]
     if rhythm.stalls:
         period = random.choice((3, 5, LEARNING, LEARNING))
-        newest = length - calm - 1 - random.randrange(1 if calm else period)
-        usual = random.choice((400, 450, 500))
-        for place in range(newest % period, newest, period):
-            gaps[place] = usual
-        gaps[newest] = random.choice((400, 450, 500))
+        last_stall = length - calm - 1 - random.randrange(1 if calm else period)
+        stall_lengths = (400, 450, 500)
+        usual_stall = random.choice(stall_lengths)
+        for place in range(last_stall % period, last_stall, period):
+            gaps[place] = usual_stall
+        gaps[last_stall] = random.choice(stall_lengths)
     return ([gap * slower for gap in gaps],)
 
 
@@ -147,7 +148,8 @@ def _longest_next(gaps: list[int]) -> int:
 
 
 def _allowed_timeouts(name: str, slower: int, gaps: list[int]) -> Condition:
-    following, limit = _longest_next(gaps), RHYTHMS[name].limit * slower
+    following = _longest_next(gaps)
+    limit = RHYTHMS[name].limit * slower
     return Condition(lambda ms: isinstance(ms, Real) and following <= round(float(ms), 6) <= limit,
                      f"from {following} to {limit} ms")
 

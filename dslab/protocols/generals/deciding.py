@@ -46,7 +46,7 @@ def _harm(order: str | None, reports: dict[str, str | None], decision: str) -> s
     return f"This lieutenant would {decision}, whereas one that follows the rule and has heard the same would not."
 
 
-SPECIFICATION = Specification(_draw_messages, _decision, 200, _story, _harm)
+SPECIFICATION = Specification(_draw_messages, _decision, draws=200, story=_story, harm=_harm)
 
 # For `judge_calls`: the story, the arguments, the right result, and a question for each wrong one. The reader is n2.
 SITUATIONS: list[tuple[Any, ...]] = [

@@ -69,7 +69,9 @@ def _draw_lookup(random: Random) -> tuple[int, dict[int, str], int]:
         if list(servers.values()).count(WAITING) < MOST_WAITING:
             states.append(WAITING)
         servers[position] = random.choice(states)
-    return random.randrange(space), servers, random.randint(1, 6)
+    key = random.randrange(space)
+    k = random.randint(1, 6)
+    return key, servers, k
 
 
 def _to_ask(key: int, servers: dict[int, str], k: int) -> list[int]:

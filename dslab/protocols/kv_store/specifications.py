@@ -30,17 +30,18 @@ ENDINGS = ("", "", "=", "=a", "+=a", "+=0", ":>a", ":a>b")  # of a command, afte
 
 def _after_requests(server: type, requests: list[Request]) -> dict[str, Any]:
     harness, results = commit_requests(server, requests)
-    client = requests[-1][0]
+    client, _, _ = requests[-1]
     number, command = max((number, command) for sender, number, command in requests if sender == client)
     retry = harness.request(command, client=client, number=number)
     return {"results": results, "store": harness.node.store, "immediate replies": retry.replies}
 
 
 def _service_story(requests: list[Request]) -> str:
-    return f"{requests_story(requests)} Finally, {requests[-1][0]} retries its newest request."
+    client, _, _ = requests[-1]
+    return f"{requests_story(requests)} Finally, {client} retries its newest request."
 
 
-SERVICE = compared_with(Server, partial(draw_requests, commands=COMMANDS), _after_requests, _service_story, 80)
+SERVICE = compared_with(Server, partial(draw_requests, commands=COMMANDS), _after_requests, _service_story, draws=80)
 
 
 def _draw_moves(random: Random) -> tuple[list[Step]]:
@@ -56,7 +57,8 @@ def _draw_moves(random: Random) -> tuple[list[Step]]:
     for _ in range(random.randint(3, 9)):
         [kind] = random.choices(["new", "copy", "move"], [4, 3, 3]) if requests else ["new"]
         if kind == "move":
-            shard = random.choice(requests)[2][0]
+            _, _, command = random.choice(requests)
+            shard = command[0]  # a key's first letter names its shard
             send(homes[shard], "c3", f"give {shard}")
             homes[shard] = _other(homes[shard])
             send(homes[shard], "c3", f"take {shard}")
@@ -93,12 +95,14 @@ def _after_moves(server: type, steps: list[Step]) -> list[Any]:
     results: list[Any] = []
     for group, client, number, command in steps:
         leader = leaders[group]
-        sent = leader.request(parcel if command.startswith("take ") else command, client=client, number=number).sent
+        request = parcel if command.startswith("take ") else command
+        sent = leader.request(request, client=client, number=number).sent
         sent += leader.deliver(f"{group}2", Appended(TERM, True, len(leader.node.log))).sent
         result = next((m.result for receiver, m in sent if receiver == client), "no reply")
         newest[client] = max(number, newest.get(client, 0))
         if isinstance(result, Parcel):
-            parcel, result = result, "a parcel"
+            parcel = result
+            result = "a parcel"
         results.append(result if number == newest[client] else "ignored")
     return results
 
@@ -111,4 +115,4 @@ def _moves_story(steps: list[Step]) -> str:
     )
 
 
-SHARDS = compared_with(ShardServer, _draw_moves, _after_moves, _moves_story, 40)
+SHARDS = compared_with(ShardServer, _draw_moves, _after_moves, _moves_story, draws=40)

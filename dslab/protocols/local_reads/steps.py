@@ -73,7 +73,8 @@ def _draw_history(random: Random) -> tuple[History]:
     history: History = []
     number = random.choice((0, 7))
     for _ in range(random.randint(1, 10)):
-        client, key = random.choice(clients), random.choice(keys)
+        client = random.choice(clients)
+        key = random.choice(keys)
         if random.random() < 0.4:
             number += random.randint(1, 2)
             written[key].append(number)
@@ -104,7 +105,7 @@ def _harm(history: History, found: set[str]) -> str:
     violated = _violated(history)
     if missed := violated - found:
         return f'Your checker would pass a store that violates "{min(missed)}".'
-    if invented := found & {LINEARIZABLE, OWN_WRITES, MONOTONIC} - violated:
+    if invented := (found & {LINEARIZABLE, OWN_WRITES, MONOTONIC}) - violated:
         return f'Your checker would report a violation of "{min(invented)}" that has not occurred.'
     return ""
 

@@ -57,7 +57,7 @@ def _harm(reports: Reports, first: int, proposals: dict[int, str]) -> str:
     return ""
 
 
-SPECIFICATION = Specification(_draw_reports, _proposals, 120, _story, _harm)
+SPECIFICATION = Specification(_draw_reports, _proposals, draws=120, story=_story, harm=_harm)
 
 # For `judge_calls`: the story, the arguments, the right result, and (wrong result, question) pairs.
 SITUATIONS: list[tuple[Any, ...]] = [

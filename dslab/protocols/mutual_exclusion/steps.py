@@ -32,15 +32,17 @@ def _must_defer(state: str, mine: Stamp, theirs: Stamp) -> bool:
 
 
 def _story(state: str, mine: Stamp, theirs: Stamp) -> str:
+    _, server = mine
     if state == "released":
-        return f"{mine[1]} does not want the lock."
+        return f"{server} does not want the lock."
     if state == "held":
-        return f"{mine[1]} is in the critical section."
+        return f"{server} is in the critical section."
     return "Both servers are waiting. Names are compared as strings."
 
 
 def _harm(state: str, mine: Stamp, theirs: Stamp, is_deferred: bool) -> str:
-    server, rival = mine[1], theirs[1]
+    _, server = mine
+    _, rival = theirs
     if not is_deferred:
         return f"{rival} no longer waits for {server}, so both can be in the critical section at the same time."
     if state == "released":

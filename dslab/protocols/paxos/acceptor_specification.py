@@ -46,4 +46,4 @@ def _story(events: list[Any]) -> str:
     return f"A new acceptor {', then '.join(told)}. The check compares its replies to the last message."
 
 
-SPECIFICATION = Specification(_draw, partial(_last_replies, Acceptor), 100, _story, through=_last_replies)
+SPECIFICATION = Specification(_draw, partial(_last_replies, Acceptor), draws=100, story=_story, through=_last_replies)

@@ -20,7 +20,9 @@ def _draw_view(random: Random) -> tuple[str, str | None, bool, list[str]]:
     servers = random.sample(["n1", "n2", "n3", "n4", "n10"], random.randint(2, 5))
     primary, backup = random.sample(servers, 2)
     running = [server for server in servers if random.random() < 0.65]
-    return primary, backup if random.random() < 0.75 else None, random.random() < 0.6, running
+    has_backup = random.random() < 0.75
+    is_confirmed = random.random() < 0.6
+    return primary, backup if has_backup else None, is_confirmed, running
 
 
 def _next_roles(primary: str, backup: str | None, confirmed: bool, running: list[str]) -> tuple[str | None, ...]:
@@ -47,7 +49,7 @@ def _harm(primary: str, backup: str | None, confirmed: bool, running: list[str],
     return ""
 
 
-SPECIFICATION = Specification(_draw_view, _next_roles, 150, _story, _harm)
+SPECIFICATION = Specification(_draw_view, _next_roles, draws=150, story=_story, harm=_harm)
 
 SITUATIONS = (
     ("All three servers are running.", ("n1", "n2", True, ["n1", "n2", "n3"]), ("n1", "n2"),

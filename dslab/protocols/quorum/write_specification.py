@@ -25,7 +25,8 @@ def _draw(random: Random) -> tuple[int, int, list[Stored], list[list[Any]]]:
     writes = [(keys[version], list(version), values[version]) for version in arriving]
     held: list[list[Any]] = [[[0, ""], None]]
     held += [[list(version), values[version]] for version in versions if keys[version] == "x"]
-    return size, read_quorum, writes, random.choices(held, k=read_quorum - 1)
+    answers = random.choices(held, k=read_quorum - 1)  # n1's own answer completes the quorum
+    return size, read_quorum, writes, answers
 
 
 def _newest(writes: list[Stored]) -> dict[str, list[Any]]:
@@ -67,4 +68,4 @@ def _story(size: int, read_quorum: int, writes: list[Stored], answers: list[list
     )
 
 
-SPECIFICATION = Specification(_draw, _expected, 60, _story, through=_after_writes)
+SPECIFICATION = Specification(_draw, _expected, draws=60, story=_story, through=_after_writes)

@@ -34,7 +34,7 @@ def _read_harm(term: int, applied_term: int, asked: int, confirmed: dict[str, in
     return "Too few servers have confirmed the leader since the read arrived, so it may have been replaced."
 
 
-READS = Specification(_draw_read, ready_may_answer, 150, _read_story, _read_harm)
+READS = Specification(_draw_read, ready_may_answer, draws=150, story=_read_story, harm=_read_harm)
 
 
 def _draw_decision(random: Random) -> tuple[list[str], list[str], list[str]]:
@@ -59,4 +59,4 @@ def _decision_harm(agreed: list[str], old: list[str], new: list[str], decides: b
     return "The entry is not committed, although a majority of each list has stored it."
 
 
-DECISIONS = Specification(_draw_decision, ready_may_decide, 150, _decision_story, _decision_harm)
+DECISIONS = Specification(_draw_decision, ready_may_decide, draws=150, story=_decision_story, harm=_decision_harm)

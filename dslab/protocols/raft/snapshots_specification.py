@@ -26,7 +26,9 @@ def _draw(random: Random) -> tuple[list[int], int, int, int, int]:
     leader_log = shared + sorted(random.choices(leader_terms, k=random.randint(1, 3)))
     commit_index = random.randint(0, len(shared))
     last_index = random.randint(1, len(leader_log))
-    return terms, random.randint(0, commit_index), commit_index, last_index, leader_log[last_index - 1]
+    last_term = leader_log[last_index - 1]
+    own_index = random.randint(0, commit_index)  # where the follower's own snapshot ends
+    return terms, own_index, commit_index, last_index, last_term
 
 
 def _after_snapshot(
@@ -72,4 +74,4 @@ def _story(terms: list[int], own_index: int, commit_index: int, last_index: int,
     )
 
 
-SPECIFICATION = Specification(_draw, _expected, 80, _story, through=_after_snapshot)
+SPECIFICATION = Specification(_draw, _expected, draws=80, story=_story, through=_after_snapshot)

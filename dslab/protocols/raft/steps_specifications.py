@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import partial
 from random import Random
-from typing import Any
+from typing import Any, NamedTuple
 
 from dslab.sim import ClientReply, ClientRequest
 from dslab.sim.harness import Effects, Harness
@@ -27,11 +27,21 @@ TERM = 10  # of the leader, from the second step on
 COMMANDS = ("y", "x=", "x=0")  # their results are None, "" and "0"
 
 
+class _LogCase(NamedTuple):
+    """n1's state before some events. Its log is given by the terms of the entries."""
+
+    role: str
+    size: int
+    log: list[int]
+    commit_index: int
+    events: list[Event]
+
+
 def compared_with(
     ready: type, draw: Callable[..., Any], through: Callable[..., Any], story: Callable[..., str], draws: int
 ) -> Specification:
     """Return the specification that an answer produces the same result as the class `ready`."""
-    return Specification(draw, partial(through, ready), draws, story, through=through)
+    return Specification(draw, partial(through, ready), draws=draws, story=story, through=through)
 
 
 def _peers(size: int) -> list[str]:
@@ -123,7 +133,7 @@ def _election_story(size: int, term: int, log: list[int], events: list[Event]) -
 
 def election(ready: type) -> Specification:
     """Return the specification of the first step."""
-    return compared_with(ready, _draw_election, _after_election, _election_story, 150)
+    return compared_with(ready, _draw_election, _after_election, _election_story, draws=150)
 
 
 # ---- replication and commitment
@@ -146,7 +156,7 @@ def win_election(harness: Harness) -> None:
         harness.deliver(peer, Vote(TERM, True))
 
 
-def _draw_follower(random: Random) -> tuple[Any, ...]:
+def _draw_follower(random: Random) -> _LogCase:
     shared = sorted(random.choices([1, 2], k=random.randint(0, 3)))
     # The two logs continue with different terms, because Log Matching must hold.
     own_terms, leader_terms = random.choice([([2, 5], [3, TERM]), ([4, 9], [2, 3, TERM])])
@@ -154,12 +164,15 @@ def _draw_follower(random: Random) -> tuple[Any, ...]:
     leader_log = shared + sorted(random.choices(leader_terms, k=random.randint(0, 3)))
     prev_index = random.randint(0, len(leader_log))
     prev_term = leader_log[prev_index - 1] if prev_index else 0
-    entries = _entries(leader_log)[prev_index : random.randint(prev_index, len(leader_log))]
-    m = AppendEntries(TERM, prev_index, prev_term, entries, random.randint(0, len(leader_log)))
-    return "follower", 3, log, random.randint(0, len(shared)), [("n2", m)]
+    last_sent = random.randint(prev_index, len(leader_log))
+    entries = _entries(leader_log)[prev_index:last_sent]
+    leader_commit = random.randint(0, len(leader_log))
+    m = AppendEntries(TERM, prev_index, prev_term, entries, leader_commit)
+    commit_index = random.randint(0, len(shared))
+    return _LogCase("follower", size=3, log=log, commit_index=commit_index, events=[("n2", m)])
 
 
-def _draw_leader(random: Random) -> tuple[Any, ...]:
+def _draw_leader(random: Random) -> _LogCase:
     size = random.randint(2, 5)
     inherited = sorted(random.choices([1, 2, TERM - 1], k=random.randint(0, 3)))
     log = inherited + [TERM] * random.randint(0, 3)
@@ -172,20 +185,22 @@ def _draw_leader(random: Random) -> tuple[Any, ...]:
         newer = Appended(TERM + 1, False, 0)
         [reply] = random.choices([success, refusal, outdated, newer], [12, 4, 2, 1])
         events.append((sender, reply))
-    return "leader", size, log, random.randint(0, len(inherited)), events
+    commit_index = random.randint(0, len(inherited))
+    return _LogCase("leader", size, log, commit_index, events)
 
 
-def _draw_commitment(random: Random) -> tuple[Any, ...]:
-    return random.choice([_draw_follower, _draw_leader])(random)
+def _draw_commitment(random: Random) -> _LogCase:
+    draw = random.choice([_draw_follower, _draw_leader])
+    return draw(random)
 
 
-def _draw_replication(random: Random) -> tuple[Any, ...]:
-    role, size, log, commit_index, events = _draw_commitment(random)
-    while role == "leader" and len(log) > 3:  # R8 lets a leader split a longer log into several messages
-        role, size, log, commit_index, events = _draw_leader(random)
-    if role == "leader" and size <= 3 and random.random() < 0.5:  # more messages would not fit on the card
-        events.append(("c2", ClientRequest(7, random.choice(COMMANDS))))
-    return role, size, log, commit_index, events
+def _draw_replication(random: Random) -> _LogCase:
+    case = _draw_commitment(random)
+    while case.role == "leader" and len(case.log) > 3:  # R8 lets a leader split a longer log into several messages
+        case = _draw_leader(random)
+    if case.role == "leader" and case.size <= 3 and random.random() < 0.5:  # more messages would not fit on the card
+        case.events.append(("c2", ClientRequest(7, random.choice(COMMANDS))))
+    return case
 
 
 def _started(server: type, role: str, size: int, log: list[int], commit_index: int) -> Harness:
@@ -255,12 +270,12 @@ def _log_story(role: str, size: int, log: list[int], commit_index: int, events: 
 
 def replication(ready: type) -> Specification:
     """Return the specification of the second step."""
-    return compared_with(ready, _draw_replication, _after_replication, _log_story, 160)
+    return compared_with(ready, _draw_replication, _after_replication, _log_story, draws=160)
 
 
 def commitment(ready: type) -> Specification:
     """Return the specification of the third step."""
-    return compared_with(ready, _draw_commitment, _after_commitment, _log_story, 100)
+    return compared_with(ready, _draw_commitment, _after_commitment, _log_story, draws=100)
 
 
 # ---- duplicates
@@ -323,4 +338,4 @@ def _after_duplicates(server: type, requests: list[Request]) -> dict[str, Any]:
 def restart(ready: type) -> Specification:
     """Return the specification of `run` in the fourth step. The runs test what survives a restart."""
     draw = partial(draw_requests, commands=("x", "x", "x=", "x=0", "x=1", "y"))
-    return compared_with(ready, draw, _after_duplicates, requests_story, 50)
+    return compared_with(ready, draw, _after_duplicates, requests_story, draws=50)

@@ -22,7 +22,8 @@ MINUTE = 60_000
 LIKE_SECONDS = 40   # waits up to this were probably not meant as ms
 RIGHT = ("Your clients got their replies after a restart and during a burst of requests. They let a slow server "
          "recover, and they gave up when the server did not come back.")
-RESTART, CROWD = "down for 3 seconds", "200 users at once"
+RESTART = "down for 3 seconds"
+CROWD = "200 users at once"
 
 
 class Trial(NamedTuple):

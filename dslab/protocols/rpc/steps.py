@@ -112,6 +112,9 @@ class _Open:
 class _Wrong(Exception):
     """The first thing that the stub does wrong: what was expected, what it did, a question, and any harm."""
 
+    def __init__(self, expected: str, did: str, question: str, harm: str = "") -> None:
+        super().__init__(expected, did, question, harm)
+
 
 class _Watcher:
     """Follows what the stub receives and sends."""
@@ -289,9 +292,8 @@ class Check:
                     watcher.send(m, now, heard if heard and heard.type == "Reply" else None)
             watcher.wait_until(until)
         except _Wrong as wrong:
-            expected, did, question, *harms = wrong.args
-            follows = [("What follows", harm) for harm in harms]
-            return feedback_lines(("Expected", expected), ("Your stub", did), *follows, question=question)
+            expected, did, question, harm = wrong.args
+            return feedback_lines(("Expected", expected), ("Your stub", did), harm=harm, question=question)
         return []
 
     def judge_exception(self, trace: Trace, told: str) -> list[str]:

@@ -207,8 +207,7 @@ def _unanswered(case: Case, trace: Trace) -> list[str]:
 
 
 def _lines(expected: str, found: str, question: str, harm: str = "") -> list[str]:
-    follows = [("What follows", harm)] if harm else []
-    return feedback_lines(("Expected", expected), ("Your server", found), *follows, question=question)
+    return feedback_lines(("Expected", expected), ("Your server", found), harm=harm, question=question)
 
 
 _WRITES = (

@@ -218,5 +218,4 @@ def _question(step: str, before: str, right: _Expected, forgot: bool) -> str:
 
 
 def _lines(expected: str, found: str, question: str, harm: str = "") -> list[str]:
-    follows = [("What follows", harm)] if harm else []
-    return feedback_lines(("Expected", expected), ("Your account", found), *follows, question=question)
+    return feedback_lines(("Expected", expected), ("Your account", found), harm=harm, question=question)

@@ -409,7 +409,8 @@ def recency(node: NodeScene) -> tuple[int, int]:
 
 def _highest_choice(node: NodeScene) -> Said | None:
     """Tells of a server that follows the one with the highest number that it has heard."""
-    heard, leader = node.fields.get("heard"), node.fields.get("leader")
+    heard = node.fields.get("heard")
+    leader = node.fields.get("leader")
     if not isinstance(heard, dict) or not isinstance(leader, str) or leader not in heard:
         return None
     if not all(isinstance(number, int) for number in heard.values()) or heard[leader] < max(heard.values()):

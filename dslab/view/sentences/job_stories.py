@@ -90,7 +90,8 @@ class Tasks(Teller):
             return SILENT
         file = str(m.fields["to"])
         old, new = self.facts.state_before.get(m.target, {}).get(file), self.scene.nodes[m.target].state.get(file)
-        headline, reason = f"{m.source} renames its temporary file to `{file}`", said[1]
+        headline = f"{m.source} renames its temporary file to `{file}`"
+        reason = said[1]
         if old and old == new and m.fields["file"] not in self.facts.state_before[m.target].get("temporary", ()):
             reason = f"{file} stays the same."  # this request is a copy or a retry, so nothing ran twice
         elif old and old == new:

@@ -91,7 +91,9 @@ class LocalReads(SoleTeller):
 
     def _completes(self, event: Event, headline: str) -> Said | None:
         """Tells what a read has waited for, or whether the clients could notice that its reply is outdated."""
-        client, number, result = str(event.node), event.detail["number"], event.detail["result"]
+        client = str(event.node)
+        number = event.detail["number"]
+        result = event.detail["result"]
         place = self.places.get((client, number), 0)
         self.seen = max(self.seen, place)
         if leader := self.passed_on.get((client, number)):

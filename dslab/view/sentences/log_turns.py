@@ -333,7 +333,8 @@ def _reconfigures(leader: str, old: dict[str, Any], new: dict[str, Any]) -> Said
 
 def _keeps_log(event: Event, node: NodeScene, got: MessageRecord) -> Said:
     """Tells a late message or snapshot that ends before the follower's log does."""
-    index, applied = _last_index(got), index_of(node.fields.get("last_applied"))
+    index = _last_index(got)
+    applied = index_of(node.fields.get("last_applied"))
     keeps = f"{node.id} keeps its log up to {_command(node.log[-1])}"
     if got.type != "InstallSnapshot":
         reason = f"{keeps}, {'although an' if _conflicts(node, got) else 'since no'} entry conflicts."

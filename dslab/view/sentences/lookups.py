@@ -177,8 +177,11 @@ class Lookups(Rings):
         """A Kademlia lookup also uses a reply as the occasion to ask servers that it had heard of before."""
         fields = self.reading.messages[event.message or 0].fields
         buckets = self.facts.before.get(event.node or "", {}).get("buckets")
-        known = {name for bucket in buckets.values() for name in names_in(bucket)} if isinstance(buckets, dict) else ()
-        if "names" in fields and not set(asked) <= set(names_in(fields["names"])).difference(known):
+        known: set[str] = set()
+        if isinstance(buckets, dict):
+            known = {name for bucket in buckets.values() for name in names_in(bucket)}
+        newly_named = set(names_in(fields.get("names"))) - known
+        if "names" in fields and not newly_named.issuperset(asked):
             return f"{teller} has replied."
         return f"{teller} suggested {'them' if len(asked) > 1 else 'it'}."
 

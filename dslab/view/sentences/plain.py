@@ -72,11 +72,12 @@ def _became(name: str, was: Any, now: Any, most: int, write: Callable[[Any], str
         come, gone = ([item for item in these if item not in others] for these, others in ((now, was), (was, now)))
     if now is None:
         return f"`{as_written(name)}` has no value"
-    verb, value, change = "is", now, None
+    verb, change = "is", None
     if come and not gone:
-        verb, value, change = "includes", _items(come), come
+        verb, change = "includes", come
     elif gone and not come and now:
-        verb, value, change = "no longer includes", _items(gone), gone
+        verb, change = "no longer includes", gone
+    value = _items(change) if change else now
     if len(write(value)) > most and isinstance(now, list) and len(now) > 1:
         return f"`{as_written(name)}` has {len(now)} items"
     if isinstance(change, list) and len(write(value)) <= most:  # in brackets, several items would read as one

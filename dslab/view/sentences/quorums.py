@@ -55,7 +55,8 @@ class Quorums(Teller):
         got = None if event.message is None else self.reading.messages[event.message]
         if got is None or got.type != "Write" or changed_state(event):
             return None
-        key, offered = str(got.fields.get("key")), got.fields.get("version")
+        key = str(got.fields.get("key"))
+        offered = got.fields.get("version")
         version, value = _pair(table_in(node.fields.get("versions")).get(key))
         if not isinstance(version, list) or not isinstance(offered, list) or not is_higher(version, offered):
             return None

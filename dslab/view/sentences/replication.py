@@ -24,10 +24,12 @@ class Replication(Teller):
         """Tells a snapshot that arrives too late to be of use."""
         if event.kind != "deliver" or event.node not in self.nodes:
             return None
-        got, node = self.reading.messages[event.message or 0], self.scene.nodes[event.node]
+        got = self.reading.messages[event.message or 0]
+        node = self.scene.nodes[event.node]
         if got.type != "InstallSnapshot" or changed_state(event):
             return None
-        index, applied = index_of(got.fields.get("last_index")), index_of(node.fields.get("last_applied"))
+        index = index_of(got.fields.get("last_index"))
+        applied = index_of(node.fields.get("last_applied"))
         if not 0 < index <= applied:
             return None
         return say(f"{node.id} ignores {got.source}'s snapshot up to entry {index}",
@@ -80,7 +82,7 @@ class Replication(Teller):
             return "It is safe only once majorities of the old and the new servers hold it."
         voters = voters_word(total, self.scene)
         if total == 1:
-            return f"It is the only {voters[:-1]}, so it does not wait for other copies."
+            return f"It is the only {voters.removesuffix('s')}, so it does not wait for other copies."
         return f"It is safe only once a majority of the {number_word(total)} {voters} hold it."
 
     def _changing(self) -> bool:
@@ -146,7 +148,8 @@ class Replication(Teller):
 
     def _applies(self, node: NodeScene, index: int, entry: Any, several: bool) -> str:
         """Says what a follower has done with an entry, as far as its store shows it."""
-        key, is_write, value = str(entry.get("command") if isinstance(entry, dict) else "").partition("=")
+        command = str(entry.get("command")) if isinstance(entry, dict) else ""
+        key, is_write, value = command.partition("=")
         store = node.fields.get("store")
         lacks_value = bool(is_write) and key.isidentifier() and isinstance(store, dict) and str(store.get(key)) != value
         request = _request(entry)
@@ -198,7 +201,7 @@ class Copies(NamedTuple):
 
     held: int
     total: int
-    voters: str
+    voters: str  # the noun for them, in the plural
 
     @property
     def is_majority(self) -> bool:
@@ -207,7 +210,7 @@ class Copies(NamedTuple):
     def __str__(self) -> str:
         total = f"{number_word(self.total)} {self.voters}"
         if self.held == self.total:
-            few = {1: f"The only {self.voters[:-1]} holds it", 2: f"Both {self.voters} hold it"}
+            few = {1: f"The only {self.voters.removesuffix('s')} holds it", 2: f"Both {self.voters} hold it"}
             return few.get(self.total, f"All {total} hold it")
         some = number_word(self.held).capitalize() if self.held else "None"
         return f"{some} of {total} {'holds' if self.held == 1 else 'hold'} it"

@@ -53,7 +53,8 @@ class Shards(Teller):
             took_ms = (event.time_us - self.facts.invoked[node.id, event.detail["number"]]) / 1000
             self._note_confirmation(event)
             confirmed = f"is confirmed after {took_ms:.0f} ms"
-            previous, self.confirmed = self.confirmed, event.detail["result"]["timestamp"]
+            previous = self.confirmed
+            self.confirmed = event.detail["result"]["timestamp"]
             reason = ""
             if previous is not None and previous < self.confirmed:
                 reason = f"Its timestamp {self.confirmed} is higher than the previous write's, {previous}."

@@ -56,7 +56,8 @@ class Shops(Teller):
             return None
         client = str(event.node)
         headlines = [f"{client} receives a refusal from {server}"]
-        answered, refused = self._answered_at_once.get((server, client)), self._commands.get(client)
+        answered = self._answered_at_once.get((server, client))
+        refused = self._commands.get(client)
         if answered and answered != refused:
             headlines.insert(0, f"{server} answered `{answered}` at once, but not `{refused}`")
         said = say(tuple(headlines), f"{server} cannot reach a majority, and its replica {self._replica(server)}.")

@@ -72,7 +72,8 @@ class Takeovers(SoleTeller):
         if event.kind == "restart" and event.node == backup.id:
             self._outlasted_crash |= {(client, number) for client, (number, _) in _waiting(first.state).items()}
         if event.kind == "deliver" and event.node in self.nodes:
-            return self._division(event, *((first, backup) if event.node == first.id else (backup, first)))
+            receiver, other = (first, backup) if event.node == first.id else (backup, first)
+            return self._division(event, receiver, other)
         if event.kind != "complete" or event.cause is None:
             return None
         if "waiting" in first.state and self.facts.sender(self.reading.events[event.cause]) == first.id:
@@ -182,7 +183,8 @@ class Takeovers(SoleTeller):
         replies = [m for m in self._sent(event, "ClientReply") if m.fields["ok"]]
         if not (replies and node.leads and other.leads):
             return None
-        client = self._rival_clients[node.id] = replies[0].target
+        client = replies[0].target
+        self._rival_clients[node.id] = client
         other_client = self._rival_clients.get(other.id, client)
         if other.status != "up" or other_client == client:
             return None

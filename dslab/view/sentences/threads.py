@@ -121,7 +121,9 @@ def _builds_on(run: Interleaving, step: int) -> str:
     read = run.read_before(step) if step else None
     if read is None or _overwrites(run, step):
         return ""
-    reader, cell = run.moments[step].thread, run.moments[step].did[1]
+    write = run.moments[step]
+    reader = write.thread
+    cell = write.did[1]
     writers = [moment.thread for moment in run.moments[1:read] if tuple(moment.did[:2]) == ("write", cell)]
     if not writers or writers[-1] == reader:
         return ""

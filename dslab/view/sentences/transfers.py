@@ -114,7 +114,8 @@ class Transfers(SoleTeller):
             balances = self._balances()
             terms = " + ".join(map(str, balances))
             return f"{situation} The accounts hold {terms} = {sum(balances)} euros."
-        self._has_asked_in_vain &= self.scene.nodes[coordinators[0]].status == "crashed"
+        if self.scene.nodes[coordinators[0]].status != "crashed":
+            self._has_asked_in_vain = False
         are_all_waiting = all(state == "prepared" and self.scene.is_up(name) for name, state in states.items())
         if self._has_asked_in_vain and are_all_waiting:
             return f"Both accounts are blocked. {situation}"

@@ -58,5 +58,6 @@ def offer_kept_answer(kept: KeptAnswer, checks: int, is_lost: bool) -> Offer:
     html = ""
     if is_lost and not has_extension():
         call = f'import dslab; dslab.restore("{kept.exercise}", passed=True)'
-        html = f"<p>{with_code(f'To see your last passing answer, run `{call}` in a new cell.')}</p>"
+        advice = f"To see your last passing answer, run `{call}` in a new cell."
+        html = f"<p>{with_code(advice)}</p>"
     return Offer(html, {"kept": about})

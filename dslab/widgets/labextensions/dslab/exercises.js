@@ -65,7 +65,8 @@ export const isStub = (answer) => /\braise NotImplementedError/.test(sourceOf(an
 
 /** What a cell builds on through `yours_or`, in the notebook's order: set-up cells, earlier answers and their helpers. */
 export function basesOf(cells, cell, hasRun) {
-  const found = new Set(), users = new Set([cell]);
+  const found = new Set();
+  const users = new Set([cell]); // it grows during the loop, because an answer that is used may build on another
   for (const user of users) {
     const setups = above(cells, user).filter((earlier) => about(earlier).role === "setup" && sourceOf(earlier).includes("yours_or("));
     for (const setup of setups) {

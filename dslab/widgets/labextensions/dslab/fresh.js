@@ -67,6 +67,12 @@ function staleBasesOf(answer, cells, runs) {
   return isInOrder && bases.every(runs.isCurrent) ? [] : bases;
 }
 
+/** Whether the kernel lacks the present code of an answer, of one of its helpers, or of what it builds on. */
+function mustRunAgain(answer, cells, runs) {
+  const own = [answer, ...helpersOf(cells, answer, runs.has)];
+  return !own.every(runs.isCurrent) || staleBasesOf(answer, cells, runs).length > 0;
+}
+
 /** The student's cells on which a cell's output depends, each with its present code. */
 function codeUsedBy(cell, cells, runs) {
   const answers = isCheck(cell) ? [answerOf(cells, about(cell).exercise)].filter(Boolean) : answersUsedBy(cells, cell);
@@ -88,7 +94,8 @@ function neededBy(cell, cells, runs) {
   const given = part.filter((one) => ["setup", "answer"].includes(about(one).role) && one.id !== answer?.id
     && (about(one).role === "setup" || about(one).exercise !== exercise));
   const bases = answer ? staleBasesOf(answer, cells, runs) : [];
-  const others = cells.filter((one) => bases.includes(one) || ((given.includes(one) || helpers.includes(one)) && !runs.isCurrent(one)));
+  const stale = [...given, ...helpers].filter((needed) => !runs.isCurrent(needed));
+  const others = cells.filter((candidate) => bases.includes(candidate) || stale.includes(candidate));
   const justRan = runs.last && about(runs.last).exercise === exercise && (runs.last === answer || isCheck(runs.last));
   if (!answer || (justRan && runs.isCurrent(answer) && !others.length)) return others;
   const later = others.filter((one) => !helpers.includes(one) && cells.indexOf(one) > cells.indexOf(answer));
@@ -101,7 +108,7 @@ function answersNeededBy(cell, cells, runs) {
     // Without `yours_or`, an answer that has never run is a missing name, which saved.js supplies if the cell is trusted.
     .filter((answer) => runs.has(answer) || sourceOf(cell).includes("yours_or("))
     .filter((answer) => !isStub(answer))
-    .filter((answer) => ![answer, ...helpersOf(cells, answer, runs.has)].every(runs.isCurrent) || staleBasesOf(answer, cells, runs).length)
+    .filter((answer) => mustRunAgain(answer, cells, runs))
     .flatMap((answer) => checksOf(cells, about(answer).exercise).slice(0, 1))
     .flatMap((check) => neededBy(check, cells, runs))
     .filter((needed) => needed !== cell)

@@ -13,7 +13,8 @@ const AIM_REACH = { head: 13, line: 20 };
 
 /** @type {(point: Point, line: AimLine) => number} */
 function distanceToAimLine({ x, y }, { from, to }) {
-  const [dx, dy] = [to.x - from.x, to.y - from.y];
+  const dx = to.x - from.x;
+  const dy = to.y - from.y;
   const along = ((x - from.x) * dx + (y - from.y) * dy) / (dx * dx + dy * dy || 1);
   const share = Math.max(0, Math.min(1, along));
   return Math.hypot(from.x + share * dx - x, from.y + share * dy - y);

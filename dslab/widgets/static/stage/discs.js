@@ -90,8 +90,10 @@ export function paintNode(doc, built, view, look, isLive) {
     parts.emblem.classList.toggle("is-won", isLive);
     built.emblem = view.emblem;
   }
-  const stands = view.ring === "candidate" && !view.emblem && !(view.tally && look.hasTally);
-  parts.marks.replaceChildren(...(stands ? [s(doc, "circle", { r: NODE.ring + 4, class: "ds-ring-cand" })] : []));
+  const showsTally = view.tally && look.hasTally; // which already marks a candidate
+  const needsRing = view.ring === "candidate" && !view.emblem && !showsTally;
+  parts.marks.replaceChildren();
+  if (needsRing) parts.marks.append(s(doc, "circle", { r: NODE.ring + 4, class: "ds-ring-cand" }));
   built.caption.replaceChildren(
     ...(look.hasName ? nameShapes(doc, view, scale, fill, absence) : []),
     ...cornerMarks(doc, view, look),

@@ -89,7 +89,8 @@ function tallyTitles({ noun, about, need, status }) {
  */
 function roomBeside({ x, y }, { width, obstacles }, top, bottom) {
   const edges = y + top < TOOLS.bottom ? TOOLS : { left: 3, right: 3 };
-  let [left, right] = [x - edges.left, width - edges.right - x];
+  let left = x - edges.left;
+  let right = width - edges.right - x;
   for (const box of obstacles.filter((other) => other.y < y + bottom && other.y + other.h > y + top)) {
     if (box.x + box.w <= x) left = Math.min(left, x - box.x - box.w - 3);
     else if (box.x >= x) right = Math.min(right, box.x - x - 3);
@@ -136,30 +137,32 @@ function seatPieces(tally, place, around, hasEmblem, isOnLanes) {
   const y = -NODE.ring * place.scale - h - (isOnLanes ? 0 : 3);
   const { left, right } = roomBeside(place, around, isOnLanes ? y + h - 1 : y, y + h);
   const gap = hasEmblem ? CROWN_HALF * place.scale + 2 : 0;
-  const seat = Math.max(...["n0", ...counted].map(boldCaptionWidth)) + SEAT.padding;
+  const seatWidth = Math.max(...["n0", ...counted].map(boldCaptionWidth)) + SEAT.padding;
   const count = Math.max(need ?? 0, counted.length);
-  const fitsNames = count <= SEAT.most && count * (seat + SEAT.gap) <= (hasEmblem ? right - gap : left + right);
+  const seatsRoom = hasEmblem ? right - gap : left + right;
+  const fitsNames = count <= SEAT.most && count * (seatWidth + SEAT.gap) <= seatsRoom;
   const number = need ? `${counted.length}/${need}` : String(counted.length);
   const texts = fitsNames ? Array.from({ length: count }, (_, i) => counted[i] ?? "") : [number];
-  const w = fitsNames ? seat : boldCaptionWidth(number) + SEAT.padding;
+  const w = fitsNames ? seatWidth : boldCaptionWidth(number) + SEAT.padding;
   const seatsWidth = texts.length * (w + SEAT.gap);
   const titleRoom = hasEmblem ? Math.max(left, right - seatsWidth) - gap : left + right - seatsWidth;
   const titles = isOnLanes ? [] : tallyTitles(tally);
   const title = titles.find((words) => tallyTextWidth(words) <= titleRoom) ?? "";
   const titleWidth = title ? tallyTextWidth(title) : 0;
-  const whole = titleWidth + seatsWidth;
-  const centred = whole <= left + right ? Math.max(-left, Math.min(-whole / 2, right - whole)) : -whole / 2;
+  const rowWidth = titleWidth + seatsWidth;
+  // The row is centred on its server, but moves aside if it then fits between the obstacles.
+  const rowX = rowWidth <= left + right ? Math.max(-left, Math.min(-rowWidth / 2, right - rowWidth)) : -rowWidth / 2;
   const besideCrown = titleWidth <= left - gap ? -gap - titleWidth : gap + seatsWidth;
-  const first = hasEmblem ? gap : centred + titleWidth;
+  const firstSeatX = hasEmblem ? gap : rowX + titleWidth;
   const seats = texts.map((text, i) => ({
-    x: first + i * (w + SEAT.gap),
+    x: firstSeatX + i * (w + SEAT.gap),
     y,
     w,
     h,
     text,
     kind: text ? "taken" : "free",
   }));
-  const heading = { x: hasEmblem ? besideCrown : centred, y, w: titleWidth, h, text: title, kind: "title" };
+  const heading = { x: hasEmblem ? besideCrown : rowX, y, w: titleWidth, h, text: title, kind: "title" };
   return title ? [heading, ...seats] : seats;
 }
 

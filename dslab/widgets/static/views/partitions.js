@@ -127,12 +127,12 @@ function partitionsKey(ctx, tables, partitions) {
   ].filter(([selector]) => tables.some((table) => table.querySelector(selector)));
   // A calm lab mentions the minimum only when it is not met, and other labs when there is room or a replica lags.
   const inSync = (/** @type {KafkaPartition} */ { replicas }) => replicas.filter(({ isInSync }) => isInSync).length;
-  const { needs = 1 } =
-    partitions.find((partition) =>
-      store.calm
-        ? inSync(partition) < partition.needs
-        : partitions.length === 1 || inSync(partition) < partition.replicas.length,
-    ) ?? {};
+  /** @param {KafkaPartition} partition */
+  function showsMinimum(partition) {
+    if (store.calm) return inSync(partition) < partition.needs;
+    return partitions.length === 1 || inSync(partition) < partition.replicas.length;
+  }
+  const { needs = 1 } = partitions.find(showsMinimum) ?? {};
   return h(
     doc,
     "p",

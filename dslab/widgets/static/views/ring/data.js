@@ -451,7 +451,8 @@ function furthest({ lookup, hop, here, there, bits, contacts, detour }) {
   if ((hop.found || hop.role === "owner") && way(there) >= toKey) return toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and ${hop.name}` : `named by ${hop.parent} as the owner`;
   if (passes(there)) return `${word} lies past the key`;
   // Chord tries its fingers from the highest down, so a lower one that is out of date can lie nearer.
-  const isHighest = chosen?.words === "finger" && !others.some((item) => !passes(item.position) && way(item.position) < toKey && item.words === "finger" && item.numbers.at(-1) > chosen.numbers.at(-1));
+  const fingersBeforeKey = others.filter((item) => item.words === "finger" && !passes(item.position) && way(item.position) < toKey);
+  const isHighest = chosen?.words === "finger" && !fingersBeforeKey.some((item) => item.numbers.at(-1) > chosen.numbers.at(-1));
   if (better?.words === "finger" && isHighest) return `${word} is its highest finger before the key, though ${linkWords(better)} is nearer`;
   if (better) return `${word} was chosen, though ${linkWords(better)} is nearer and not past the key`;
   return `${word} goes furthest without passing the key`;

@@ -99,7 +99,8 @@ function withEqualFingersMerged(rows) {
   for (const [index, row] of rows.entries()) {
     const [label, ...rest] = row.cells;
     const previous = rows[index - 1];
-    if (previous?.node === row.node && previous.isPast === row.isPast && label === String(+previous.cells[0] + 1)) {
+    const isNextFinger = previous !== undefined && label === String(Number(previous.cells[0]) + 1);
+    if (isNextFinger && previous.node === row.node && previous.isPast === row.isPast) {
       merged[merged.length - 1] = { ...row, cells: [`${firstLabel}–${label}`, ...rest] };
     } else {
       firstLabel = label;
