@@ -83,8 +83,7 @@ def find_failure(
     offer = _offer_of(system)
     chosen, drawn_from = _choose_actions(system, offer, kinds, workload)
     commands, requests = noting(drawn_from)
-    users_requests = requests if workload is not None and _is_called_by_user() else ()
-    _refuse_misread(users_requests, system)
+    users_requests = _checked_if_from_user(requests, workload, system)
     judge = Judge(_with_promises(system, offer) if offer else system)
     found = _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
     return _with_commands_checked(found, system, users_requests, cases)
@@ -105,9 +104,15 @@ def _offer_of(system: System) -> Any:
     return offer_of(system)
 
 
-def _is_called_by_user() -> bool:
-    """The course's own checks send awkward commands on purpose."""
-    return is_called_by_user(or_by_command=True)
+def _checked_if_from_user(requests: Sequence[Any], workload: Workload | None, system: System) -> Sequence[Any]:
+    """Checks and returns the requests of a user's workload. The course's own checks send awkward ones on purpose.
+
+    `is_called_by_user` counts frames, so `find_failure` must call this function directly.
+    """
+    if workload is None or not is_called_by_user(or_by_command=True):
+        return ()
+    _refuse_misread(requests, system)
+    return requests
 
 
 def _refuse_misread(requests: Sequence[Any], system: System) -> None:

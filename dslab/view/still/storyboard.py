@@ -14,7 +14,7 @@ from dslab.view.charts.marks import note as note_mark
 from dslab.view.charts.marks import wrapped
 from dslab.view.description import describe
 from dslab.view.gloss import reply_types
-from dslab.view.interleaving import interleaving
+from dslab.view.interleaving import Interleaving, interleaving
 from dslab.view.keyframes import key_frames
 from dslab.view.lanes import Still, draw, lay_out, lay_out_disagreement
 from dslab.view.narrate import narrate
@@ -71,13 +71,7 @@ def storyboard(
     verdict = broken_words(broken)
     note = f"{verdict} {note}".strip()
     if run := interleaving(reading):
-        steps = strip(run)
-        if asking:
-            steps["moments"] = [{**now, "says": [now["says"][0], ""]} for now in steps["moments"]]
-            steps["rows"] = [{**row, "should": None} for row in steps["rows"]]
-        shapes, height = strip_picture(steps, WIDTH, title, also)
-        paragraph = strip_paragraph(steps, also, note)
-        return Storyboard(_judged_sheet(WIDTH, height, paragraph, shapes, verdict), paragraph)
+        return _of_threads(run, title, also, note, asking, verdict)
     facts, says = facts or survey(reading), says or narrate(reading)
     frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
     *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
@@ -102,6 +96,18 @@ def storyboard(
     shapes, width, bottom = _key_frames(reading, frames, scenes, captions, declared, beside, asking)
     line, height = line_map(reading, facts, frames, bottom, width)
     return Storyboard(_judged_sheet(width, height, paragraph, heading + shapes + line, verdict), paragraph)
+
+
+def _of_threads(run: Interleaving, title: str | None, also: Sequence[int], note: str, asking: bool,
+                verdict: str) -> Storyboard:
+    """Draws a run of threads as one strip of steps."""
+    steps = strip(run)
+    if asking:
+        steps["moments"] = [{**now, "says": [now["says"][0], ""]} for now in steps["moments"]]
+        steps["rows"] = [{**row, "should": None} for row in steps["rows"]]
+    shapes, height = strip_picture(steps, WIDTH, title, also)
+    paragraph = strip_paragraph(steps, also, note)
+    return Storyboard(_judged_sheet(WIDTH, height, paragraph, shapes, verdict), paragraph)
 
 
 def _lanes(reading: Reading, declared: Wording, picture: str | None, violations: Sequence[tuple[int, Violation]],
