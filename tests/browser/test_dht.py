@@ -231,6 +231,25 @@ def test_the_route_and_its_tables_are_read_by_keyboard(page: Page):
     expect(steps.last).to_be_focused()
 
 
+@pytest.mark.parametrize("hop", [1, 2, 3])
+def test_a_chosen_hop_shows_its_whole_table_on_a_laptop(page: Page, hop: int):
+    page.set_viewport_size({"width": 935, "height": 530})
+    show(page, Lab(chord.steps.routed(10, period=500), schedule=chord.steps.FAR.schedule, until=200, start=200))
+    page.get_by_role("list", name="Hops").get_by_role("button").nth(hop).click()
+    expect(page.locator(".ds-lookup .ds-choice-table")).to_be_in_viewport(ratio=0.99)
+
+
+def test_a_choice_at_the_bottom_of_the_ring_is_labelled_outside_it_and_has_a_legend(page: Page):
+    schedule = [at(60, "request", command="#53", to="n5")]
+    page.set_viewport_size({"width": 935, "height": 530})
+    show(page, Lab(chord.steps.routed(10, period=500), schedule=schedule, until=200, start=200))
+    page.get_by_role("list", name="Hops").get_by_role("button").nth(1).click()
+    expect(page.locator(".ds-ring-legend > span")).to_have_text(["finger", "successor", "past the key"])
+    label = page.locator(".ds-ring-picture text", has_text="at 32").bounding_box()
+    _, ring_bottom = point_of(page, 32)
+    assert label["y"] > ring_bottom
+
+
 def test_a_lookups_result_stays_the_heading_until_the_reader_acts(page: Page):
     python = open_calm_lookup(page, at(0, "crash", node="n9"))
     heading = page.locator(".ds-say .ds-headline")

@@ -204,6 +204,24 @@ test("a silent node is asked in vain, the one before once more, and another one 
   assert.equal(history.lookups.length, 1);
 });
 
+test("a finger that is dropped for its silence keeps its number, although it is also a successor", () => {
+  const ids = ["a", "b", "c"];
+  const list = ids.map((node, i) => {
+    const successors = [ids[(i + 1) % 3], ids[(i + 2) % 3]];
+    const fingers = i === 0 ? [[1, "b"], [16, "c"]] : [];
+    const fields = { position: 10 * i, bits: 6, metric: "clockwise", successors, fingers, keys: [], lookups: {} };
+    return { at: 0, kind: "start", node, patch: Object.entries(fields) };
+  });
+  list.push({ at: 1, kind: "timer", node: "a", patch: [["lookups", lookup(35, ["a"], ["c"])]] });
+  const dropped = ["fingers", [[1, "b"], [16, null]]];
+  list.push({ at: 90, kind: "timer", node: "a", patch: [dropped, ["lookups", lookup(35, ["a"], ["b"])]] });
+  const trace = buildTrace(list, specOf(ids));
+  const history = ringHistory(trace);
+  const [shown] = lookupsAt(history, trace.n - 1);
+  const { words, numbers, verdict } = hopChoice(shown, 1, history).contacts.find(({ name }) => name === "c");
+  assert.deepEqual([words, numbers, verdict], ["finger", [1], "silent"]);
+});
+
 test("Kademlia: queries of one round side by side, each told by its place among the contacts", () => {
   const ids = ["a", "b", "c", "d", "e"];
   const at = { a: 0b0000, b: 0b0111, c: 0b1000, d: 0b1100, e: 0b1110 };

@@ -1,6 +1,6 @@
 // The choice behind a hop: which contacts the choosing server had, which it took, and what ruled out the others.
 
-import { distance, explainHop } from "./data.js";
+import { contactsOf, distance, explainHop } from "./data.js";
 /** @import { Choice, Lookup, RingHistory } from "./types.js" */
 
 const CHOICE_VERDICTS = {
@@ -46,7 +46,14 @@ export function hopChoice(lookup, index, history) {
     return contact ? [{ ...contact, words: "successor", numbers: [place + 1] }] : [];
   });
   const offered = hop.role === "owner" && listed.some(({ name }) => name === hop.name) ? listed : known;
-  return { by: hop.parent, contacts: offered.map((contact) => ({ ...contact, verdict: verdictOn(contact) })) };
+  // A silent finger that the server has dropped during this lookup keeps its number, as it does in the table.
+  const earlier = offered === known ? contactsOf(history.versionAt(hop.parent, lookup.begun), hop.parent) : [];
+  const silentFingers = earlier.filter(({ name, words }) => words === "finger" && avoided.includes(name));
+  const contacts = offered.map((contact) => {
+    const finger = silentFingers.find(({ name }) => name === contact.name);
+    return { ...contact, ...finger, verdict: verdictOn(contact) };
+  });
+  return { by: hop.parent, contacts };
 }
 
 /**

@@ -129,7 +129,8 @@ function discLabel({ room, model }, label) {
   const under = { text: `at ${position}`, wide: ringLabelWidth(`at ${position}`), high: 15 };
   const solid = label.solid && !down;
   const shorter = label.shorter && !down ? label.shorter : [];
-  return { ...label, clear, text: does, shorter, strong: true, down, solid, padding: solid ? 10 : 0, under };
+  const oneLine = `${does} ${under.text}`;
+  return { ...label, clear, text: does, shorter, oneLine, strong: true, down, solid, padding: solid ? 10 : 0, under };
 }
 
 /**

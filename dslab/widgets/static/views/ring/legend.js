@@ -45,6 +45,9 @@ function legendEntries(scene) {
   const disputed = asking ? [] : disputedMembers(frame, health);
   // On a ring, each chord carries its own number and sign.
   const verdicts = new Set(room.shape === "ring" ? [] : choice?.contacts.map(({ verdict }) => verdict));
+  // Only the corner has room to say what those numbers and signs mean.
+  const fingers = room.corner && choice ? choice.contacts.filter(({ words }) => words === "finger") : [];
+  const hasOvershoot = fingers.some(({ verdict }) => verdict === "past");
   const moved = [...scene.moved.values()].reduce((sum, keys) => sum + keys.size, 0);
   const movedWords = asking ? "moved" : `${moved} moved`;
   const items = [
@@ -69,7 +72,8 @@ function legendEntries(scene) {
     room.shape === "trie" && !many && scene.key !== null && !asking && sample("ds-ring-trie is-key", "the key's bits"),
     verdicts.size && sample("ds-chord", `${choice.by}'s contacts`),
     verdicts.has("chosen") && sample("ds-chord is-chosen", "chosen"),
-    verdicts.has("past") && sample("ds-chord is-past", "past the key"),
+    fingers.length && sample("ds-chord", "finger"),
+    (verdicts.has("past") || hasOvershoot) && sample("ds-chord is-past", "past the key"),
     lookup?.hops.some((hop) => silent(lookup, hop)) && sample("ds-hop is-silent", "no answer"),
     contacts.length && sample("ds-chord", `contact of ${focus}`),
     contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "unavailable contact"),

@@ -117,7 +117,11 @@ export function createLookupView(ctx) {
       return row(i, { ...told, why: `${item.name}: ${told.why}${item.awaited && lookup.state === "going" && !item.found ? "; waiting for its answer" : ""}` }, hop, bits, item);
     }));
     const table = isHopExamined(store) && choiceTable(lookup, hop, history);
-    if (table) rows.querySelector("[aria-current]").after(choiceTableElement(doc, table));
+    if (table) {
+      rows.querySelector("[aria-current]").after(choiceTableElement(doc, table));
+      // Under a table, the scale of the bars would read as one more row, and the table needs its room.
+      scale.hidden = true;
+    }
     const doubt = doubtWhenNamed(lookup);
     if (lookup.state === "found" && isUnanswered(lookup)) rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, `No server has answered ${lookup.node}.`));
     else if (doubt) rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, `${lookup.owner} was named as the owner, but ${doubt} at the time.`));
@@ -125,6 +129,7 @@ export function createLookupView(ctx) {
     if (lookup.state === "failed") rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, "The lookup failed."));
     scale.replaceChildren(...gridOf(bits).map((power) => h(doc, "span", { style: `left:${(85 * power) / bits}%` }, power <= 19 ? String(2 ** power) : h(doc, "span", {}, "2", h(doc, "sup", {}, String(power))))));
     reveal(hop === lookup.hops.length - 1 ? rows.lastChild : rows.querySelector("[aria-current]"));
+    reveal(rows.querySelector(".ds-choice-table"));
   }
 
   function doubtWhenNamed(lookup) {

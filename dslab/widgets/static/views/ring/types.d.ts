@@ -141,6 +141,7 @@ export interface RingLabel {
   strong: boolean;
   does?: string;
   shorter?: string[];
+  oneLine?: string;
   solid?: boolean;
   text?: string;
   beside?: string;
