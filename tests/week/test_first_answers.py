@@ -210,6 +210,20 @@ def test_answers_to_an_earlier_wording_are_left_out_and_mentioned():
     )
     answers = class_answers(SOURCE, uploads_in("uploads"))
     assert not answers.results and "an earlier wording of 1 question" in answers.summary
+    assert answers.summary.startswith("5 of 5 students uploaded")
+
+
+@pytest.mark.parametrize(
+    ("parts", "sentence"),
+    [
+        (["2.4"], "None of them answered a question in part 2.4."),
+        (["2.3", "2.4"], "5 of them answered a question in part 2.3 or 2.4."),
+    ],
+)
+def test_students_who_answered_only_in_another_part_count_as_having_uploaded(parts, sentence):
+    write_uploads({f"s{number}x.ipynb": with_term("4") for number in range(5)} | {"blank.ipynb": notebook_with()})
+    answers = class_answers(SOURCE, uploads_in("uploads"), parts)
+    assert answers.summary == f"5 of 6 students uploaded first answers. {sentence}"
 
 
 def test_late_hand_ins_alone_do_not_replace_the_page_among_the_reports():

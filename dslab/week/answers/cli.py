@@ -14,13 +14,20 @@ from dslab.authoring.source import read_source
 from dslab.common.outputs import Output, OutputError, write_file
 from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.sim.wording import count
-from dslab.week.answers.catalogue import catalogue_of
+from dslab.week.answers.catalogue import Entry, catalogue_of
 from dslab.week.answers.judging import result_of
 from dslab.week.answers.page import answers_page
 from dslab.week.answers.results import FEWEST_ANSWERS, ClassAnswers
 from dslab.week.answers.uploads import Uploads, read_uploads
 
 PAGE = "answers.html"  # among the reports
+
+
+def _count_answering(uploads: Uploads, entries: Sequence[Entry]) -> int:
+    """Count the students who answered one of these questions, in its present wording or in an earlier one."""
+    names = {entry.record_name for entry in entries}
+    ids = {entry.question.id for entry in entries}
+    return sum(any(name in names or name.partition("@")[0] in ids for name in records) for records in uploads.students)
 
 
 def class_answers(path: Path, uploads: Uploads, parts: Sequence[str] = ()) -> ClassAnswers:
@@ -30,7 +37,8 @@ def class_answers(path: Path, uploads: Uploads, parts: Sequence[str] = ()) -> Cl
     if unknown := [part for part in parts if part not in numbers]:
         advice = f"choose from {', '.join(numbers)}" if numbers else "leave out --part"
         raise OutputError(f"{source.name} has no part {unknown[0]}: {advice}")
-    entries = [entry for entry in catalogue_of(source) if not parts or entry.question.part in parts]
+    catalogue = catalogue_of(source)
+    entries = [entry for entry in catalogue if not parts or entry.question.part in parts]
     answers = defaultdict(list)
     for records in uploads.students:
         for name, own in records.items():
@@ -38,8 +46,11 @@ def class_answers(path: Path, uploads: Uploads, parts: Sequence[str] = ()) -> Cl
     results = {entry.record_name: result_of(entry, answers.get(entry.record_name, ())) for entry in entries}
     ranked = sorted(filter(None, results.values()), key=lambda result: (result.hardest.share, -result.hardest.answered))
 
-    answering = sum(not results.keys().isdisjoint(records) for records in uploads.students)
+    answering = _count_answering(uploads, catalogue)
     summary = [f"{answering} of {count(len(uploads.students) + uploads.unreadable, 'student')} uploaded first answers."]
+    if parts and answering:
+        in_parts = _count_answering(uploads, entries)
+        summary.append(f"{in_parts or 'None'} of them answered a question in part {' or '.join(dict.fromkeys(parts))}.")
     if uploads.unreadable:
         summary.append(f"{count(uploads.unreadable, 'upload')} could not be read.")
     if rare := sum(name in answers and not result for name, result in results.items()):
