@@ -6,6 +6,7 @@ import argparse
 import shutil
 import sys
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from dslab.authoring.cells import BuildError
@@ -131,11 +132,19 @@ def _replace_contents(out: Output, files: Files) -> None:
         out.remove(name)
 
 
+def _front_pages(course: Course) -> Files:
+    parts = [lecture.part for lecture in course.lectures]
+    with_slides = {lecture.part.number for lecture in course.lectures if lecture.plan.slides}
+    return front_pages(course.title, course.lecturer, parts, with_slides, course.lab, course.notebooks)
+
+
 def _write_presenters(out: Output, course: Course, site: Path, files: Files) -> None:
-    """Write the decks with their notes and their own copy of the site's runs, so that the folder plays anywhere."""
-    presented = decks(course, with_notes=True, site=site.resolve().as_uri())
+    """Write the decks with their notes, and a copy of all that they link to, so that the folder works anywhere."""
+    offline = replace(course, lab=False)    # the notebooks would need a web server
+    presented = decks(offline, with_notes=True)
     if presented:
         presented |= {name: data for name, data in files.items() if name.startswith("runs/")}
+        presented |= pages(offline) | _front_pages(offline) | {"notes.pdf": files["notes.pdf"]}
         presented[".gitignore"] = b"*\n"    # the site may be a folder of a public repository
         print(f"The decks with speaker's notes are in {out.path / 'slides'}, outside the site.")
     _replace_contents(out, presented)
@@ -179,8 +188,7 @@ def publish(folder: Path, parts: Sequence[Part], title: str, lecturer: str, lab:
         if any(plan.slides for plan in plans):
             files |= {name: page.replace(_POLICY_END, _WITH_SLIDES_FONT, 1) for name, page in files.items()}
         files |= decks(course) | pages(course) | {"notes.pdf": book(course)}
-        with_slides = {part.number for part, plan in zip(parts, plans) if plan.slides}
-        files |= front_pages(title, lecturer, parts, with_slides, lab, notebooks)
+        files |= _front_pages(course)
         selection.check_made({name: data for name, data in files.items() if name.endswith(".html")})
         if lab:
             chosen = {(part.path, cell.name) for part in parts for cell in (*part.opening, *part.cells)}

@@ -28,7 +28,7 @@ def check(site, page):
     page.emulate_media(reduced_motion="no-preference")
     the_speakers_window_leads(page)
     page.get_by_role("link", name="Notes", exact=True).filter(visible=True).last.dispatch_event("click")
-    page.wait_for_url((site / "notes" / "2.4.html").as_uri())
+    page.wait_for_url((deck.parents[1] / "notes" / "2.4.html").as_uri())
     for one in sorted(site.glob("slides/*.html")):
         open_deck(page, one)
         assert [slide for slide in slides_of(page) if slide["faults"]] == []

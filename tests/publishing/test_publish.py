@@ -2,6 +2,7 @@
 
 import html
 import re
+import shutil
 import tempfile
 import zipfile
 from functools import cache
@@ -118,6 +119,14 @@ def test_only_the_presenters_decks_have_the_speakers_notes(site):
     assert presenter.stat().st_mode & 0o777 == 0o700
     for path in filter(Path.is_file, site.rglob("*")):
         assert not any(text in path.read_bytes() for text in (note, b'<aside class="notes">')), path
+
+
+def test_a_copy_of_the_presenters_folder_links_only_to_its_own_files(site, tmp_path):
+    copy = shutil.copytree(site.with_name(f"{site.name}-presenter"), tmp_path / "lecture hall")
+    assert ("a", "../notes/2.4.html") in Page(copy / "slides" / "2.4.html").links
+    assert list(dead_links(copy)) == []
+    links = [link for path in copy.rglob("*.html") for _, link in Page(path).links]
+    assert [link for link in links if link.startswith(("file:", "/"))] == []
 
 
 @pytest.mark.parametrize(("options", "refusal"), [

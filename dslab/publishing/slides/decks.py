@@ -34,17 +34,16 @@ _PAGE = """<!doctype html>
 """
 
 
-def decks(course: Course, *, with_notes: bool = False, site: str = "..") -> Files:
+def decks(course: Course, *, with_notes: bool = False) -> Files:
     """All that stands in slides/.
 
     Args:
         with_notes: include the speaker's notes, which only the presenter may read.
-        site: the address of the site to which the footers link.
 
     Raises:
         BuildError: a plan has a mistake.
     """
-    files = {f"{lecture.part.number}.html": _deck(course, lecture, with_notes, site).encode()
+    files = {f"{lecture.part.number}.html": _deck(course, lecture, with_notes).encode()
              for lecture in course.lectures if lecture.plan.slides}
     if files:
         here = Path(__file__).parent
@@ -61,11 +60,11 @@ def _script() -> str:
     return classic_script(join(Path(__file__).with_name("deck.js")))
 
 
-def _deck(course: Course, lecture: Lecture, with_notes: bool, site: str) -> str:
+def _deck(course: Course, lecture: Lecture, with_notes: bool) -> str:
     part, pieces = lecture.part, Pieces(lecture.plan.path)
     name = escape(part.heading)
-    lab = f'<a href="{site}/{escape(part.in_lab)}">Notebook</a> ' * course.lab
-    footer = f'<footer><span>{name}</span> {lab}<a href="{site}/notes/{part.number}.html">Notes</a></footer>'
+    lab = f'<a href="../{escape(part.in_lab)}">Notebook</a> ' * course.lab
+    footer = f'<footer><span>{name}</span> {lab}<a href="../notes/{part.number}.html">Notes</a></footer>'
     slides = "\n".join(_section(one, footer, with_notes) for one in _screens(course, lecture, pieces))
     return _PAGE.format(title=f"{name} · {escape(course.title)}", slides=pieces.filled(slides, course.tools))
 
