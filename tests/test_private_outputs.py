@@ -68,7 +68,7 @@ def test_no_command_lets_others_read_keys_or_marks():
         "exam final --versions 1 --topics retries --out FINAL",
         "grade new/MIDTERM/notebooks --assignment new/MIDTERM --out EXAM-REPORTS",
         "exam quiz --students in/class.csv --hand-ins in/builds --out QUIZ",
-        "project in/teams --teams --marking 2 --seed 1 --out PROJECTS",
+        "project in/teams --teams --seed 1 --out PROJECTS",
         "demo DEMO --no-browser",
     ):
         assert main(shlex.split(command)) == 0, command

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import sys
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from contextlib import ExitStack
 from functools import cache
 from pathlib import Path
@@ -73,6 +73,14 @@ def kept_result(folder: Path, file: str, name: str) -> Result | None:
     # Earlier versions wrote CON.json where `file_names` gives CON_.
     record = _record(folder, file) or _record(folder, file.replace("_", "", 1))
     return record["result"] if record.get("result", {}).get("json", {}).get("name") == name else None
+
+
+def kept_results(folder: Path) -> Iterator[Result]:
+    """Yields every graded hand-in in a journal's folder, one at a time, because their pages can be large."""
+    for path in folder.glob("*.json"):
+        result = _record(folder, path.stem).get("result", {})
+        if "json" in result:
+            yield result
 
 
 class Journal:

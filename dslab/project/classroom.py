@@ -6,6 +6,7 @@ import hashlib
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing, suppress
 from pathlib import Path, PurePosixPath
+from typing import Any
 from urllib.parse import unquote
 
 from dslab.common.disk_space import why_no_room, why_no_scratch
@@ -15,22 +16,22 @@ from dslab.grading.reading.submission_metadata import described
 from dslab.grading.scoring.newer_python import hold_project
 from dslab.live.keeper import ServiceError
 from dslab.marks.file_names import file_names
-from dslab.marks.journal import FOLDER, Journal, keep_result, kept_result
+from dslab.marks.journal import FOLDER, Journal, keep_result, kept_result, kept_results
 from dslab.marks.marking.sketches import Sketches, add_sketches
 from dslab.marks.report_pages import table_page
 from dslab.marks.reports import check_reports, earlier_hand_ins, write_reports
 from dslab.marks.results import DESIGN, MACHINE, Entry, Result
-from dslab.marks.text import points_text, some
+from dslab.marks.text import points_text
 from dslab.project.bounds import bounded
 from dslab.project.briefs import BRIEFS, Brief
 from dslab.project.dossier import dossier_of, notes_on_documents
 from dslab.project.examiner import Examiner
 from dslab.project.files import Place, notes_on_zips, project_in
-from dslab.project.markings import FIRST, MARKINGS, SECOND, THIRD
-from dslab.project.report import MEASURES, assignment_of, not_judged, result_of
+from dslab.project.points import AUTOMATIC, OLDER_MARKINGS
+from dslab.project.report import MEASURES, not_judged, project_assignment, result_of
 from dslab.project.safety import saved
 from dslab.project.safety_report import safety_csv
-from dslab.project.team import ProjectError, Team, design_of, marking_in_form, read_team
+from dslab.project.team import ProjectError, Team, design_of, read_team
 from dslab.services.confined import MachineError
 from dslab.sim import DslabError
 
@@ -49,23 +50,18 @@ def _python_files(team: Team) -> dict[str, str]:
     return saved.code_of(team)
 
 
-def marking_for(teams: Mapping[str, Place], reports: Path) -> int:
-    """Returns the marking without the flag: that of earlier results in the reports, or else 3.
+def _earlier_entries(reports: Path) -> Sequence[Mapping[str, Any]]:
+    """Returns the results in a folder of reports. A run that was interrupted has left them only in its journal."""
+    return earlier_hand_ins(reports) or [result["json"] for result in kept_results(reports / FOLDER)]
 
-    Raises:
-        ProjectError: a form names an older marking, so only the lecturer knows which one was announced.
-    """
-    if earlier := earlier_hand_ins(reports):
-        return int(max(hand_in.get("marking", FIRST.number) for hand_in in earlier))
-    older = []
-    for name, place in teams.items():
-        with suppress(Exception), bounded():  # its report will say why
-            if (number := marking_in_form(project_in(place))) in (FIRST.number, SECOND.number):
-                older.append(f"{name} (marking {number})")
-    if older:
-        raise ProjectError(f"the forms of {some(older)} name an older marking; pass --marking 3, or the older one if "
-                           "you announced it")
-    return THIRD.number
+
+def _refuse_older_marking(reports: Path) -> None:
+    """Raises OutputError if judging would replace points that these rules cannot reproduce."""
+    markings = [entry.get("marking", 1) for entry in _earlier_entries(reports)]  # the first reports recorded none
+    if markings and (marking := max(markings)) in OLDER_MARKINGS:
+        raise OutputError(f"{reports} contains points from marking {marking}, which no longer exists, so nothing was "
+                          "judged. To judge all teams by today's rules, pass another folder with --out. To keep "
+                          f"marking {marking}, use edition 2027.5")
 
 
 def _key(name: str, team: Team, journal: Journal) -> str:
@@ -89,14 +85,14 @@ def _with_sketches(result: Result, place: Place) -> Result:
 
 
 def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, journal: Journal,
-            marking: int, briefs: Mapping[str, Brief]) -> Result:
+            briefs: Mapping[str, Brief]) -> Result:
     """What the journal has of these very files, or else a new result. Whatever goes wrong is this team's problem."""
     design, notes, code = "", list[str](), dict[str, str]()
     try:
         with bounded():
             design, _ = design_of(folder := project_in(place))
             notes += notes_on_zips(place, folder)
-            team = read_team(folder, marking, briefs)
+            team = read_team(folder, briefs)
             team, code = team._replace(notes=(*team.notes, *notes)), _python_files(team)
             if finished := journal.find(file, key := _key(name, team, journal)):
                 return finished.result
@@ -108,11 +104,11 @@ def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, j
             elif replay := judged.replays.get("no errors"):
                 hold_project(result["json"], code, replay.error)
     except (MachineError, ServiceError) as error:
-        return not_judged(name, f"{MACHINE}: {error}", design, marking, seed) | {"machine": True}
+        return not_judged(name, f"{MACHINE}: {error}", design) | {"machine": True}
     except Exception as error:
         _stop_without_room(error)
         why = str(error) if isinstance(error, DslabError) else f"judging stopped with {type(error).__name__}: {error}"
-        result = not_judged(name, ". ".join([why, *notes]), design, marking, seed)
+        result = not_judged(name, ". ".join([why, *notes]), design)
         hold_project(result["json"], code, why)
         return result
     _stop_without_room()
@@ -125,34 +121,33 @@ def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, j
 
 
 def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: Output, isolation: str, names: bool,
-                on_judged: Callable[[Entry], object], marking: int, briefs: Mapping[str, Brief] = BRIEFS) -> list[str]:
+                on_judged: Callable[[Entry], object], briefs: Mapping[str, Brief] = BRIEFS) -> list[str]:
     """Writes the reports of any assignment, and class.html. A team that is finished and unchanged is not judged again.
 
     Args:
         names: class.html names those teams whose form allows it.
-        marking: of all teams, whatever their forms say.
 
     Returns:
         The teams that have no points because their cluster is not installed, or has failed.
 
     Raises:
-        OutputError: a file can't be written.
+        OutputError: a file can't be written, or the folder has points from an older marking.
     """
+    _refuse_older_marking(out.path)
     files, unmarked, dossiers = file_names(sorted(teams), out.path), [], {}
-    assignment = assignment_of(marking, seed)
+    assignment = project_assignment()
     hand_ins: list[Entry] = []
     about = described([place.found(name) for name, place in teams.items()])
-    tables = ["safety.csv"] if MARKINGS[marking].safety_runs else []
-    check_reports(out, teams, "class.html", *tables, f"{FOLDER}/{{}}.json")
-    with closing(Journal(out, assignment, (seed, isolation, marking))) as journal:
-        for name, place in teams.items() if MARKINGS[marking].safety_runs else ():  # so no processor waits for a report
+    check_reports(out, teams, "class.html", "safety.csv", f"{FOLDER}/{{}}.json")
+    with closing(Journal(out, assignment, (seed, isolation))) as journal:
+        for name, place in teams.items():  # so no processor waits for a report
             with suppress(Exception), bounded():  # `_result` says why
-                team = read_team(folder := project_in(place), marking, briefs)
+                team = read_team(folder := project_in(place), briefs)
                 team = team._replace(notes=(*team.notes, *notes_on_zips(place, folder)))
                 if not journal.find(files[name], _key(name, team, journal)):
                     examiner.begin_search(team)
         for name, place in teams.items():
-            result = _result(name, files[name], place, examiner, seed, journal, marking, briefs)
+            result = _result(name, files[name], place, examiner, seed, journal, briefs)
             if "problem" in result["json"]:
                 keep_result(out, files[name], result)
             unmarked += [name] * ("machine" in result)
@@ -168,20 +163,17 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
         return _with_sketches(kept, teams[one["name"]]) | {"json": one, "dossier": dossiers[one["name"]]}
 
     write_reports(assignment, map(with_its_runs, hand_ins), out, isolation=isolation, hand_ins=hand_ins)
-    out.write("class.html", class_page([one for one in hand_ins if "problem" not in one], names, marking))
-    if tables:
-        out.write("safety.csv", safety_csv(hand_ins))
+    out.write("class.html", class_page([one for one in hand_ins if "problem" not in one], names))
+    out.write("safety.csv", safety_csv(hand_ins))
     return unmarked
 
 
-def class_page(teams: Sequence[Entry], names: bool, marking: int) -> str:
+def class_page(teams: Sequence[Entry], names: bool) -> str:
     """Scores and figures, the best first. It has no mark for the written half, and no link to a team's page."""
     head = ["Team", "Points", "Service", "Stated", *(title for _, title, _ in MEASURES.values())]
     rows = [[one["name"] if names and one["show_name"] else one["alias"], points_text(one["points"]),
              f"{one['service']}, {one['platform']}", ", ".join(one["stated"][3:]),
              *(form.format(one["measures"][name]) for name, (_, _, form) in MEASURES.items())]
             for one in sorted(teams, key=lambda one: (-one["points"], one["alias"]))]
-    most = MARKINGS[marking].automatic
-    return table_page("The design project", f"Points are for the automatically marked half, out of {most}, under "
-                                            f"marking {marking}. Figures from different services or platforms cannot "
-                                            "be compared.", head, rows)
+    return table_page("The design project", f"Points are for the automatically marked half, out of {AUTOMATIC}. "
+                      "Figures from different services or platforms cannot be compared.", head, rows)

@@ -18,7 +18,7 @@ from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry
 from dslab.marks.text import points_text, visible
 from dslab.project.briefs import BRIEFS
-from dslab.project.classroom import judge_class, marking_for
+from dslab.project.classroom import judge_class
 from dslab.project.conflicts import describe_lost_files
 from dslab.project.dossier import notes_on_documents
 from dslab.project.examiner import Examiner
@@ -29,11 +29,12 @@ from dslab.project.hosting import diagnosis_of, loaded_here
 from dslab.project.judge import is_sound
 from dslab.project.judged import flood_in
 from dslab.project.location import locate, locate_project, place_for_project, refuse_foreign
-from dslab.project.markings import MARKINGS
+from dslab.project.points import AUTOMATIC
 from dslab.project.real.processes import as_processes
 from dslab.project.replay_call import replay_call
 from dslab.project.report import NAME, Judged, failures, result_of, urgent
 from dslab.project.safety import saved
+from dslab.project.safety.search import SAFETY_RUNS
 from dslab.project.service_file import ServiceFileError, services
 from dslab.project.start import new_project, search_team, tell_failing_runs
 from dslab.project.team import ProjectError, Team, read_team
@@ -66,11 +67,7 @@ def _parser() -> Parser:
                         help="with --new: base the project on your own Raft from this notebook (build-raft.ipynb)")
     parser.add_argument("--service", type=Path, action="append", default=[], metavar="FILE",
                         help="the lecturer's own service; its code runs without a sandbox")
-    parser.add_argument("--seed", metavar="S", help="draw new faults and bugs instead of the published ones")
-    parser.add_argument("--marking", type=int, choices=list(MARKINGS),
-                        help="the version of the marking rules. --teams uses 3, or that of the existing reports; a "
-                             "single project uses the one in its claims.toml, or 1 if there is none. The rules of "
-                             "1 and 2 are in dslab/project/markings.py")
+    parser.add_argument("--seed", metavar="S", help="draw new faults instead of the published ones")
     parser.add_argument("--language", choices=list(LANGUAGES), help="with --new: write the server as a program")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="where to put reports (default: the project folder)")
     parser.add_argument("--names", action="store_true",
@@ -110,7 +107,7 @@ def _explain(team: Team, scenario: Scenario, options: argparse.Namespace, sandbo
     """Prints what the code did in a failed run, and the call that opens it. Neither enters the report."""
     if team.program or team.platform != "simulator":
         return
-    if text := diagnosis_of(team, team.as_marked(scenario), sandbox):
+    if text := diagnosis_of(team, scenario, sandbox):
         print(f'\nIn the run "{scenario.name}":', visible(text, LONGEST_DIAGNOSIS, keep="\n"), sep="\n")
     call = replay_call(options.folder, scenario.name, seed=options.seed,
                        service_file=_service_file(options, team.brief.name))
@@ -138,14 +135,13 @@ def _tell_measured_runs(judged: Judged, options: argparse.Namespace, sandbox: bo
 
 def _tell_figures(judged: Judged) -> None:
     for check in result_of("", judged, written=())["json"]["checks"]:
-        is_idle = not check["max_points"] and check["status"] != "passed"  # the report lists these bugs
-        if check["exercise"] != "Guarantees" and not is_idle:
+        if check["exercise"] != "Guarantees":
             print(f"{check['title']}. {check['message']}")
     print(*map(visible, judged.trial.hotspots), sep="\n")
 
 
 def _own(options: argparse.Namespace) -> int:
-    team, isolation = read_team(options.folder, options.marking, services(options.service)), _isolation()
+    team, isolation = read_team(options.folder, services(options.service)), _isolation()
     if not (sandbox := isolation == "full" if team.program else bool(isolation)):
         _refuse_foreign(options)
     elif isolation != "full":
@@ -161,12 +157,12 @@ def _own(options: argparse.Namespace) -> int:
                   "report.")
             return int(bool(failures(judged)))
         if search := examiner.begin_search(team):  # only now, so that it does not delay the figures
-            print(f"Scoring takes up to {MARKINGS[team.marking].safety_runs} safety runs. While you work, pass "
+            print(f"Scoring takes up to {SAFETY_RUNS} safety runs. While you work, pass "
                   "--figures to stop here, or --search to find a failing run sooner.", file=sys.stderr)
         judged = examiner.with_warnings(judged)
         if search:
             judged = examiner.with_safety(judged, search)
-    short, most = saved.short_runs(judged.safety), MARKINGS[team.marking].automatic
+    short = saved.short_runs(judged.safety)
     service_file = _service_file(options, team.brief.name)
     if judged.safety:
         tell_failing_runs(judged.safety, options.folder, path.parent, service_file, team)
@@ -176,12 +172,12 @@ def _own(options: argparse.Namespace) -> int:
     write_file(path, student_page(NAME, result), ours=_IS_A_REPORT)
     for note in notes_on_documents(Place(options.folder, follow=True)):
         print(visible(note))
-    print(f"{points_text(result['json']['points'])} of {most} points under these faults. The report is {path}")
+    print(f"{points_text(result['json']['points'])} of {AUTOMATIC} points under these faults. The report is {path}")
     return int(bool(failures(judged) or flood_in(judged)))
 
 
 def _as_processes(options: argparse.Namespace) -> int:
-    team = read_team(options.folder, options.marking, services(options.service))
+    team = read_team(options.folder, services(options.service))
     if team.platform != "simulator":
         raise ProjectError(f"a service on {team.platform} always runs in real time; leave out --processes")
     if team.program:
@@ -189,8 +185,7 @@ def _as_processes(options: argparse.Namespace) -> int:
     _refuse_foreign(options)
     server, failed = loaded_here(team), False
     for scenario in PUBLISHED:
-        runs = [broken_in(as_processes(server, team.brief, team.as_marked(scenario)), team.brief)
-                for _ in range(REPEATS)]
+        runs = [broken_in(as_processes(server, team.brief, scenario), team.brief) for _ in range(REPEATS)]
         broken = {name: ones for name in team.stated if (ones := [run[name] for run in runs if name in run])}
         print(f"{scenario.name}: {'BROKEN' if broken else f'survived {REPEATS} of {REPEATS} runs'}", flush=True)
         for name, ones in broken.items():
@@ -219,21 +214,20 @@ def _class(options: argparse.Namespace) -> int:
     for file in options.service:
         if any(file.resolve().is_relative_to(one.path.resolve()) for one in teams.values()):
             raise ProjectError(f"{file} belongs to a team and would run without a sandbox; pass your own copy")
-    marking = options.marking or marking_for(teams, options.out)
     briefs, copied = services(options.service), list[str]()
 
     def say(one: Entry) -> None:
-        if one.get("service") in BRIEFS and BRIEFS[one["service"]].for_examples and marking > 1:
+        if one.get("service") in BRIEFS and BRIEFS[one["service"]].for_examples:
             copied.append(one["name"])
-        points = f"{points_text(one['points'])} of {MARKINGS[marking].automatic} automatic points"
+        points = f"{points_text(one['points'])} of {AUTOMATIC} automatic points"
         first = f"not judged: {visible(one['problem'])}" if "problem" in one else points
         print(f"{one['name']}: {first}", *map(visible, urgent(one)), sep="\n  ", flush=True)
 
     inputs = [options.folder, *(one.path for one in teams.values())]
     with (reports_folder(options.out, NAME, inputs=inputs) as out,
           Examiner(options.seed, sandbox=True, quiet=True) as examiner):
-        unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say, marking, briefs)
-    print(f"marking {marking}; reports: {front_page_in(options.out)}; for the class: {options.out / 'class.html'}")
+        unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say, briefs)
+    print(f"reports: {front_page_in(options.out)}; for the class: {options.out / 'class.html'}")
     if copied:
         print(f"Decide before you publish: {', '.join(copied)} chose a service that the worked examples already "
               "implement. Do you want to allow this?",
@@ -263,7 +257,7 @@ def main(argv: Sequence[str]) -> int:
             return 0
         options.folder = locate_project(options.folder)
         if options.search:
-            team = read_team(options.folder, options.marking, services(options.service))
+            team = read_team(options.folder, services(options.service))
             _refuse_foreign(options)
             return int(not search_team(team, options.folder, options.seed, _service_file(options, team.brief.name)))
         return _as_processes(options) if options.processes else _own(options)

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from dslab.project.briefs import Brief, Operation, told
-from dslab.project.guarantees import Broken, binding, is_last
+from dslab.project.guarantees import Broken, is_last
 from dslab.project.keyed import Keyed
 from dslab.project.runs import Run
 from dslab.sim import Trace
@@ -32,7 +32,7 @@ def conflicting_answers(run: Run, brief: Brief, guarantee: str, broken: Broken) 
     if isinstance(brief, Keyed) and not brief.untrue(wrong, history):
         objection = brief.objection_to(wrong, guarantee, history, partial(is_last, run))
     else:
-        objection = partial(_objection, run, brief, wrong, guarantee, history)
+        objection = partial(_objection, brief, wrong, guarantee, history)
     original = objection(set(answers))
     prefixes = ({event for event in answers if event <= end} for end in sorted(answers) if end >= broken.event)
     kept = next(prefix for prefix in prefixes if objection(prefix) == original)
@@ -42,16 +42,14 @@ def conflicting_answers(run: Run, brief: Brief, guarantee: str, broken: Broken) 
     return [*(answers[event] for event in sorted(kept - {broken.event})), wrong]
 
 
-def _objection(
-    run: Run, brief: Brief, wrong: Operation, guarantee: str, history: Sequence[Operation], kept: set[int]
-) -> str:
+def _objection(brief: Brief, wrong: Operation, guarantee: str, history: Sequence[Operation], kept: set[int]) -> str:
     """What the judge says about an answer if only the answers of these events have arrived."""
     if guarantee == "true answers":
         lost = {"completed": None, "result": None}
         return brief.untrue(wrong, [other if other["completed"] in kept else {**other, **lost} for other in history])
     earlier = [
         other
-        for other in binding(run, brief, history)
+        for other in history
         if other["completed"] in kept
         and other["completed"] < wrong["invoked"]
         and (guarantee != "session" or other["client"] == wrong["client"])

@@ -100,7 +100,7 @@ def dossier_of(hand_in: Place, entry: Entry, briefs: Mapping[str, Brief]) -> Dos
         with bounded():
             files = _walk(folder := project_in(hand_in))
             dossier["files"] = list(_read_texts(files))
-            team = read_team(folder, entry["marking"], briefs)
+            team = read_team(folder, briefs)
             skeleton = (PACKAGE / "project/skeleton/service.py").read_text("utf-8")
             if team.modules.get("service") == skeleton.replace('"tickets"', f'"{team.brief.name}"'):
                 notes.append("service.py is still the untouched skeleton.")

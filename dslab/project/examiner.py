@@ -15,14 +15,14 @@ from dslab.project.guarantees import broken_in
 from dslab.project.hosting import built, loaded_here, sandboxed
 from dslab.project.inheritance import inherited
 from dslab.project.judge import try_out
-from dslab.project.markings import MARKINGS
 from dslab.project.measures import Measures
-from dslab.project.own_tests import try_tests
+from dslab.project.points import enough_failures
 from dslab.project.real.gateway import on_cluster
 from dslab.project.report import Judged
 from dslab.project.runs import Runner, simulated
 from dslab.project.safety.host import STOPPED, Host
 from dslab.project.safety.saved import short_runs
+from dslab.project.safety.search import SAFETY_RUNS
 from dslab.project.safety.workers import SharedSearch, Workers
 from dslab.project.team import Team
 from dslab.services.confined import MachineError
@@ -77,11 +77,11 @@ class Examiner(ExitStack):
 
     def begin_search(self, team: Team) -> SharedSearch | None:
         """Queues a team's safety runs, unless they are queued. A real cluster has none: it can't be steered."""
-        marking, code = MARKINGS[team.marking], team._replace(design="", notes=(), tests=[])
-        if not marking.safety_runs or team.platform != "simulator":
+        code = team._replace(design="", notes=(), tests=[])
+        if team.platform != "simulator":
             return None
         if (key := ascii((code.brief.name, code.brief.version, *code[1:]))) not in self._searches:
-            search = SharedSearch(code, self._seed, self._sandbox, marking.safety_runs, marking.enough_failures)
+            search = SharedSearch(code, self._seed, self._sandbox, SAFETY_RUNS, enough_failures(SAFETY_RUNS))
             self._searches[key] = self._workers.begin(search)
         return self._searches[key]
 
@@ -131,12 +131,8 @@ class Examiner(ExitStack):
             if (key := (team.platform, brief.name)) not in self._usual:  # first, because a new cluster is slow
                 usual = reference.serving(design, brief)
                 self._usual[key] = try_out(usual, brief, scenarios, runner, repeatable=repeatable).measures
-            trial = try_out(server, brief, scenarios, run, team.stated, repeatable, MARKINGS[team.marking].erratum)
-            published = map(team.as_marked, faults.PUBLISHED)
+            trial = try_out(server, brief, scenarios, run, team.stated, repeatable)
             tuned = bool(repeatable and self._seed is not None and trial.failures) and not any(
-                broken_in(run(server, brief, one), brief).keys() & set(team.stated) for one in published)
+                broken_in(run(server, brief, one), brief).keys() & set(team.stated) for one in faults.PUBLISHED)
             ancestors = inherited(server)
-        tested = try_tests(team.tests, brief, MARKINGS[team.marking].bugs)
-        for why in tested.unfair.values():
-            brief.raise_own(why)
-        return Judged(team, trial, self._usual[key], tested, tuned, self._seed, inherited=ancestors)
+        return Judged(team, trial, self._usual[key], tuned, inherited=ancestors)

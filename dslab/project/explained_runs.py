@@ -53,7 +53,7 @@ def _replay(candidate: _Candidate, team: Team) -> Replay:
         raise ProjectError("it contains a fault that the search never injects")
     code = "the code saved with it" if version else "the handed-in code"
     with Host(version or team, sandbox=True) as host:
-        run = host.run(Node, team.brief, team.as_marked(scenario))
+        run = host.run(Node, team.brief, scenario)
         broken = broken_in(run, team.brief)
         # The repair may have been to state less, so the saved guarantee counts even if the form now lacks it.
         name = next((name for name in (guarantee, *team.stated) if name in broken), None)

@@ -76,7 +76,6 @@ class Scenario(NamedTuple):
         haste: during the faults, clients think and retry so many times as fast.
         steer: adds faults while the simulation runs. The finished run's scenario has them in `more` instead.
         beat: during the faults, the customers ask for one key every so many ms.
-        erratum: the erratum to marking 3 applies, as it does to every safety run.
     """
 
     name: str
@@ -88,12 +87,6 @@ class Scenario(NamedTuple):
     haste: int = 1
     steer: Callable[[Simulation], None] | None = None
     beat: int = 0
-    erratum: bool = False
-
-    @property
-    def is_under_erratum(self) -> bool:
-        """Whether every customer's request needs an answer, and "sold out" counts as something a client was told."""
-        return self.erratum or bool(self.patience)
 
     @property
     def calm(self) -> int:

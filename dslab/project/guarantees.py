@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from dslab.project.briefs import READ, Brief, Operation, Stock, told
+from dslab.project.briefs import READ, Brief, Operation, told
 from dslab.project.faults import CLIENTS, SILENT_MS, VIEWERS, Fault, living_with
 from dslab.project.keyed import Keyed
 from dslab.project.runs import Run
@@ -75,15 +75,8 @@ def is_last(run: Run, one: Operation) -> bool:
     return bool(one["invoked_us"] >= 1000 * run.scenario.last_read)
 
 
-def binding(run: Run, brief: Brief, answered: Sequence[Operation]) -> Sequence[Operation]:
-    """Returns the answers that later reads must reflect. Only the erratum includes "sold out", which is False."""
-    if run.scenario.is_under_erratum or not isinstance(brief, Stock):
-        return answered
-    return [op for op in answered if op["result"] is not False]
-
-
 def _stale(run: Run, brief: Brief, answered: Sequence[Operation]) -> Iterator[tuple[str, Broken]]:
-    history, answered = run.trace.history, binding(run, brief, answered)
+    history = run.trace.history
     for read in (one for one in answered if one["command"] == READ):
         earlier = [one for one in answered if one["completed"] < read["invoked"]]
         if why := brief.missed(read, earlier, history):
@@ -114,7 +107,7 @@ def _has_waited_enough(run: Run) -> bool:
 
 def lasting_stop(run: Run) -> dict[str, Broken]:
     """Returns the violation of "majority" if the run has left a customer's request unanswered for good."""
-    if not (run.scenario.is_under_erratum and _has_waited_enough(run) and (requests := run.unanswered)):
+    if not (_has_waited_enough(run) and (requests := run.unanswered)):
         return {}
     customer = requests[0]["client"]
     why = f"Long after the last fault, {told(requests[0])} is still unanswered, although {customer} keeps retrying."

@@ -37,9 +37,4 @@ def inherited(server: type[Node]) -> tuple[str, ...]:
 
 def describe(names: Sequence[str]) -> str:
     """Returns the report's sentence about these classes, or "" if there are none."""
-    from dslab.project import bugs, reference  # a server's process needs neither
-
-    classes: list[type] = [*reference.BUGS, *bugs.GRADED]
-    planted = {_full_name(bug) for bug in classes}
-    labels = [f"{name} (a planted bug)" if name in planted else name for name in names]
-    return f"The server inherits from the course's code: {listed(labels)}." if names else ""
+    return f"The server inherits from the course's code: {listed(names)}." if names else ""

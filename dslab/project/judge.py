@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 from dslab.project.briefs import Brief
 from dslab.project.faults import LONG_RUSH, RUSH, Scenario
-from dslab.project.guarantees import AVAILABLE, FLOOR, MAJORITY, Broken, broken_in
-from dslab.project.markings import FIRST, GOALS, Marking
+from dslab.project.guarantees import FLOOR, MAJORITY, Broken, broken_in
 from dslab.project.measures import Measures, describe_hotspots, measure, write_share
+from dslab.project.points import FOR_MEASURES, GOALS, WITHOUT_FRESH_READS, share_of
 from dslab.project.runs import Run, Runner
 from dslab.sim import Node
 from dslab.sim.case import at
@@ -32,7 +32,7 @@ class Trial(NamedTuple):
     Attributes:
         broken: for each run by name, the guarantees that it broke, stated or not.
         failures: of the stated ones.
-        write_share: `measures.available` for writes alone. Only the erratum to marking 3 measures it.
+        write_share: `measures.available` for writes alone.
         hotspots: sentences that say where to start tuning.
     """
 
@@ -44,15 +44,14 @@ class Trial(NamedTuple):
 
 
 def try_out(server: type[Node], brief: Brief, scenarios: Sequence[Scenario], runner: Runner,
-            stated: Sequence[str] = (), repeatable: bool = True, erratum: bool = False) -> Trial:
+            stated: Sequence[str] = (), repeatable: bool = True) -> Trial:
     """Runs the rush and the scenarios.
 
     Args:
         repeatable: the runs are simulated, so a short rush is enough, and a failing run is tried with fewer faults.
-        erratum: the erratum to marking 3 applies.
     """
     scenarios = [RUSH if repeatable else LONG_RUSH, *scenarios]
-    rush, *faulty = runs = [runner(server, brief, scenario._replace(erratum=erratum)) for scenario in scenarios]
+    rush, *faulty = runs = [runner(server, brief, scenario) for scenario in scenarios]
     broken = {run.scenario.name: broken_in(run, brief) for run in runs}
     for run in runs:
         if "true answers" not in broken[run.scenario.name]:  # a false answer may have misled the client
@@ -62,7 +61,7 @@ def try_out(server: type[Node], brief: Brief, scenarios: Sequence[Scenario], run
         if failed := [run for run in (*faulty, rush) if name in broken[run.scenario.name]]:
             run = _shortest(failed[0], name, brief, partial(runner, server, brief)) if repeatable else failed[0]
             failures[name] = Failure(sum(one is not rush for one in failed), run, broken_in(run, brief)[name])
-    share = _share_of_writes(faulty, partial(runner, server, brief)) if erratum else 1.0
+    share = _share_of_writes(faulty, partial(runner, server, brief))
     return Trial(broken, failures, measure(rush, faulty), share, tuple(describe_hotspots(rush, faulty)))
 
 
@@ -106,24 +105,17 @@ def is_sound(trial: Trial) -> bool:
     return not blocks(trial) and not trial.failures.keys() & set(FLOOR)
 
 
-def guarantee_points(trial: Trial, stated: Sequence[str], marking: Marking = FIRST) -> dict[str, float]:
-    """A guarantee counts if it was stated and held, and so did those that every service has."""
-    return {name: points * (is_sound(trial) and name in stated and name not in trial.failures)
-            for name, points in marking.for_guarantees.items() if name != AVAILABLE[0]}
-
-
-def weight(trial: Trial, stated: Sequence[str], marking: Marking) -> float:
+def weight(stated: Sequence[str]) -> float:
     """The share of the points for speed and cost that counts. Stale reads make it easy to be fast and cheap."""
-    return 1 if "fresh reads" in stated and "fresh reads" not in trial.failures else marking.without_fresh_reads
+    return 1 if "fresh reads" in stated else WITHOUT_FRESH_READS
 
 
-def measure_points(trial: Trial, reference: Measures, stated: Sequence[str] = (),
-                   marking: Marking = FIRST) -> dict[str, float]:
-    """The points for each figure, beside that of the reference design."""
-    points = {}
-    for name, most in marking.for_measures.items():
+def measure_points(trial: Trial, reference: Measures, stated: Sequence[str]) -> dict[str, float]:
+    """The points that each figure earns beside that of the reference design, if every stated guarantee holds."""
+    points: dict[str, float] = {}
+    for name, most in FOR_MEASURES.items():
         own, usual = (max(getattr(one, name), 1e-6) for one in (trial.measures, reference))
-        share = marking.share(name, own / usual if name in ("available", "throughput") else usual / own)
-        counts = weight(trial, stated, marking) if name in GOALS else 1
-        points[name] = round(most * min(1.0, max(0.0, share)) * counts, 1) * is_sound(trial)
+        share = share_of(name, own / usual if name in ("available", "throughput") else usual / own)
+        counts = weight(stated) if name in GOALS else 1
+        points[name] = 0 if blocks(trial) else round(most * min(1.0, max(0.0, share)) * counts, 1)
     return points

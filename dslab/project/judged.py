@@ -1,4 +1,4 @@
-"""All that the runs tell about a project, and what marking 3 makes of its failures."""
+"""All that the runs tell about a project, and what its failures cost."""
 
 from __future__ import annotations
 
@@ -7,9 +7,8 @@ from typing import NamedTuple
 
 from dslab.project.guarantees import Broken
 from dslab.project.judge import Trial, blocks
-from dslab.project.markings import IF_ALL_HOLDS, IF_UNAVAILABLE, IF_UNSAFE, cost_of_failure
 from dslab.project.measures import Measures
-from dslab.project.own_tests import Tested
+from dslab.project.points import IF_ALL_HOLDS, IF_UNAVAILABLE, IF_UNSAFE, cost_of_failure
 from dslab.project.runs import Run
 from dslab.project.safety.search import Safety
 from dslab.project.team import Team
@@ -20,7 +19,6 @@ class Judged(NamedTuple):
 
     Attributes:
         tuned: it passes the published faults, and fails others.
-        seed: of the hidden faults and of the draw of bugs; None stands for the published ones.
         safety: what the search found; None if there was none.
         warnings: for each of the team's tests that its own service fails, the stated guarantees that break.
         inherited: the course's classes that its server inherits from.
@@ -30,9 +28,7 @@ class Judged(NamedTuple):
     team: Team
     trial: Trial
     reference: Measures
-    tested: Tested
     tuned: bool = False
-    seed: str | None = None
     safety: Safety | None = None
     warnings: Mapping[str, Mapping[str, Broken]] = {}
     inherited: Sequence[str] = ()
@@ -74,7 +70,7 @@ def count_runs(judged: Judged) -> RunCounts:
 
 
 def points_by_safety(judged: Judged, earned: float) -> tuple[float, str]:
-    """Return the automatic points of marking 3 and the rule that gives them. `earned` is the sum of the report's rows.
+    """Return the automatic points and the rule that gives them. `earned` is the sum of the report's rows.
 
     The figures of an unsafe service do not enter. So a bug buys nothing, and an error that cuts a measured run short
     costs no more than any other failure.

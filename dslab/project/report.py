@@ -13,15 +13,13 @@ from dslab.grading.scoring.points import plain, unreadable
 from dslab.marks.assignment import Assignment, Cell, number, total
 from dslab.marks.results import DESIGN, Check, Entry, Result, flag, result_for
 from dslab.project import inheritance, judge
-from dslab.project.bugs import FAMILIES
 from dslab.project.conflicts import describe_conflict, offending_key
 from dslab.project.guarantees import AVAILABLE, MAJORITY, Broken
 from dslab.project.guarantees import GUARANTEES as GUARANTEES
-from dslab.project.judge import Trial
 from dslab.project.judged import Judged as Judged
 from dslab.project.judged import count_runs, flood_in, points_by_safety
 from dslab.project.judged import failures as failures
-from dslab.project.markings import FIRST, FOR_TESTS, GOALS, MARKINGS
+from dslab.project.points import AUTOMATIC, FOR_GUARANTEES, FOR_MEASURES, GOALS, MARKING
 from dslab.project.runs import Run
 from dslab.project.safety_report import describe_failure, describe_search, describe_warnings
 from dslab.widgets import Lab
@@ -35,12 +33,11 @@ MEASURES = {  # group, title, how a value is written
 }
 RUBRIC = {"needs": ("Needs and faults", 4), "protocol": ("The protocol, and why it is right", 8),
           "alternatives": ("Designs that were rejected", 4), "failures": ("Three failures, step by step", 8),
+          "failing run": ("A failing run, explained", 10),
           "measurements": ("Honest measurements", 4), "operation": ("Running the service", 4),
           "defence": ("The defence", 8)}
-_FAILING_RUN = ("failing run", ("A failing run, explained", FOR_TESTS))  # a row of the rubric, where tests earn nothing
 NAME = "design-project"
-_MARKED_BY = "These are the points of marking"
-_FAMILY = {bug: family for family, bugs in FAMILIES.items() for bug in bugs}
+_SEE_THE_BRIEF = "The notebook 08-design-project explains how the points are calculated."
 Cells = Mapping[str, Cell]
 
 
@@ -48,34 +45,18 @@ def _cell(name: str, group: str, title: str, points: float, guide: str = "") -> 
     return Cell(name.replace(" ", "-").replace("_", "-"), "check", "", group, title, number(points), guide=guide)
 
 
-def _rubric(marking: int) -> dict[str, tuple[str, int]]:
-    rows = list(RUBRIC.items())
-    if not MARKINGS[marking].bugs:
-        rows.insert(list(RUBRIC).index("failures") + 1, _FAILING_RUN)
-    return dict(rows)
-
-
 @cache
-def _cells(marking: int, seed: str | None) -> Cells:
-    """The rows of a report, by the name of a guarantee, a figure, a bug's class or a row of the rubric."""
-    rules = MARKINGS[marking]
-    cells = {name: _cell(name, "Guarantees", title, rules.for_guarantees[name]) for name, title in GUARANTEES.items()}
-    cells |= {name: _cell(name, group, title, rules.for_measures[name]) for name, (group, title, _) in MEASURES.items()}
-    drawn = rules.draw("published" if seed is None else seed)
-    for count, bug in sorted(enumerate(rules.bugs, 1), key=lambda one: one[1] not in drawn):
-        group = ("Bugs that your tests find" if bug in drawn else "Bugs that were not drawn" if bug in _FAMILY
-                 else "Bugs for practice")
-        called = f"{_FAMILY[bug]}, bug" if bug in _FAMILY else "Planted bug" if bug in drawn else "Practice, bug"
-        cells[bug.__name__] = _cell(f"bug {count}", group, f"{called} {count}: {bug.__doc__}".rstrip("."),
-                                    FOR_TESTS / len(drawn) * (bug in drawn))
+def _cells() -> Cells:
+    """The rows of a report, by the name of a guarantee, a figure or a row of the rubric."""
+    cells = {name: _cell(name, "Guarantees", title, FOR_GUARANTEES[name]) for name, title in GUARANTEES.items()}
+    cells |= {name: _cell(name, group, title, FOR_MEASURES[name]) for name, (group, title, _) in MEASURES.items()}
     levels = tomllib.loads((PACKAGE / "project/levels.toml").read_text("utf-8"))
-    levels |= levels.get(str(marking), {})
-    return cells | {name: _cell(name, "The written half", *row, levels[name]) for name, row in _rubric(marking).items()}
+    return cells | {name: _cell(name, "The written half", *row, levels[name]) for name, row in RUBRIC.items()}
 
 
-def assignment_of(marking: int, seed: str | None) -> Assignment:
-    """The project as the grader's reports know it; the seed draws the bugs."""
-    cells = tuple(_cells(marking, seed).values())
+def project_assignment() -> Assignment:
+    """The project as the grader's reports know it."""
+    cells = tuple(_cells().values())
     return Assignment(NAME, cells, {}, {}, total(one.points for one in cells), ())
 
 
@@ -101,15 +82,9 @@ def _story(judged: Judged, name: str) -> str:
     return f'{often}In the run "{scenario.name}": {faults}.{clocks}\n\n{failure.broken.why}\n\n{conflict}'
 
 
-def _for_rows(judged: Judged) -> Trial:
-    """The trial that gives the rows their points. In marking 3, the figures show what they would earn if all held."""
-    return judged.trial._replace(failures={}) if MARKINGS[judged.team.marking].safety_runs else judged.trial
-
-
 def _guarantees(judged: Judged, cells: Cells) -> Iterator[Check]:
-    trial, stated = _for_rows(judged), judged.team.stated
+    stated = judged.team.stated
     broken = set(failures(judged))
-    points = judge.guarantee_points(trial, stated, MARKINGS[judged.team.marking])
     for name in GUARANTEES:
         if name in broken:
             yield _check(cells[name], 0, False, _story(judged, name))
@@ -124,48 +99,33 @@ def _guarantees(judged: Judged, cells: Cells) -> Iterator[Check]:
             said = "" if name == AVAILABLE[0] else _why_nothing(judged)
             if tests := [test for test, warned in judged.warnings.items() if name in warned]:
                 said += f' It held in the runs that count, but your own test "{tests[0]}" violates it.'
-            yield _check(cells[name], points.get(name, 0), True, said)
+            points = 0 if judge.blocks(judged.trial) else cells[name].points
+            yield _check(cells[name], points, True, said)
 
 
 def _why_nothing(judged: Judged) -> str:
     if why := judge.why_it_blocks(judged.trial):
         return f"This earns no points, because the service {why.removeprefix('it ')}."
-    if MARKINGS[judged.team.marking].safety_runs and (failures(judged) or flood_in(judged)):
+    if failures(judged) or flood_in(judged):
         return "These points count only if every stated guarantee holds."
-    return "This earns no points until the first three guarantees hold." * (not judge.is_sound(judged.trial))
+    return ""
 
 
 def _measures(judged: Judged, cells: Cells) -> Iterator[Check]:
-    marking = MARKINGS[judged.team.marking]
-    trial, stated = _for_rows(judged), judged.team.stated
-    for name, points in judge.measure_points(trial, judged.reference, stated, marking).items():
+    for name, points in judge.measure_points(judged.trial, judged.reference, judged.team.stated).items():
         written, usual = MEASURES[name][2].format, getattr(judged.reference, name)
         said = f"Yours: {written(getattr(judged.trial.measures, name))}. The reference design: {written(usual)}. "
-        if marking is not FIRST and name in GOALS:
+        if name in GOALS:
             said += f"The goal: {written(usual * GOALS[name] if name == 'throughput' else usual / GOALS[name])}. "
         yield _check(cells[name], points, True, said + _why_nothing(judged)) | (
-            {} if judge.is_sound(trial) else {"status": "not judged"})
-
-
-def _tests(judged: Judged, cells: Cells) -> Iterator[Check]:
-    found = {bug.__name__: test for bug, test in judged.tested.found.items()}
-    for cell, test in ((cell, found[name]) for name, cell in cells.items() if name in found):
-        said = f'Your test "{test}" finds it.' if test else "None of your tests finds this bug."
-        check = _check(cell, cell.points * bool(test), bool(test), said)
-        yield check if test or cell.points else check | {"status": "not found"}
+            {"status": "not judged"} if judge.blocks(judged.trial) else {})
 
 
 def _how_it_is_marked(judged: Judged) -> Iterator[str]:
-    marking, found = MARKINGS[judged.team.marking], judged.tested.found
-    yield f"{_MARKED_BY} scheme {marking.number}."
-    trial = _for_rows(judged)
-    if judge.is_sound(trial) and (counts := judge.weight(trial, judged.team.stated, marking)) < 1:
-        yield f"Without fresh reads, you earn only {counts:.0%} of your points for speed and cost."
-    if graded := [test for bug, test in found.items() if bug in _FAMILY]:
-        yield (f"Your tests find {sum(map(bool, graded))} of the {len(graded)} bugs. Grading uses "
-               f"{len(marking.draw(''))} of these bugs, chosen by your lecturer's seed.")
-    for name, why in judged.tested.unfair.items() if marking.bugs else ():
-        yield f'Your test "{name}" finds nothing, because the correct reference design fails it too. {why}'
+    yield _SEE_THE_BRIEF
+    weight = judge.weight(judged.team.stated)
+    if weight < 1 and not judge.blocks(judged.trial):
+        yield f"Without fresh reads, you earn only {weight:.0%} of your points for speed and cost."
 
 
 def _first_stop(judged: Judged) -> str:
@@ -180,14 +140,13 @@ def findings(judged: Judged) -> list[str]:
     """What a person should know at once, a sentence each."""
     why = judge.why_it_blocks(judged.trial)
     said = [f"The service blocks: {why}."] if why else []
-    if judged.team.brief.for_examples and judged.team.marking != FIRST.number:
+    if judged.team.brief.for_examples:
         said.insert(0, f'"{judged.team.brief.name}" is reserved for the worked examples, which solve it. Teams may not '
                        "choose it, so the lecturer decides whether these points count.")
     said += [f'The form states "{name}", but that guarantee does not hold.' for name in failures(judged)]
     if stop := _first_stop(judged):
         said.append(plain(stop))
-    if MARKINGS[judged.team.marking].safety_runs:
-        said.append(describe_search(judged))
+    said.append(describe_search(judged))
     said += map(plain, describe_warnings(judged))
     if judged.inherited:
         said.append(plain(inheritance.describe(judged.inherited)))
@@ -197,8 +156,8 @@ def findings(judged: Judged) -> list[str]:
 
 
 def urgent(entry: Entry) -> list[str]:
-    """Those findings of a result that stand before the sentences on its marking."""
-    return list(takewhile(lambda one: not one.startswith(_MARKED_BY), entry.get("findings", ())))
+    """Those findings of a result that come before the sentences meant only for its team."""
+    return list(takewhile(lambda one: one != _SEE_THE_BRIEF, entry.get("findings", ())))
 
 
 def _page(run: Run, broken: Broken) -> str:
@@ -215,16 +174,11 @@ def _pages(judged: Judged, cells: Cells) -> Iterator[tuple[str, str]]:
             yield cells[name].id, _page(failure.run, failure.broken)
 
 
-def _automatic_points(judged: Judged, earned: float, for_tests: float) -> tuple[float, list[str]]:
+def _automatic_points(judged: Judged, earned: float) -> tuple[float, list[str]]:
     """The points that count, and a note if they are not those of the rows."""
-    marking = MARKINGS[judged.team.marking]
-    if marking.safety_runs:
-        points, rule = points_by_safety(judged, earned)
-        note = f"The score is {points:g} points instead of the {earned} in the report's rows. {rule}"
-        return number(points), [note] if rule else []
-    if judged.trial.failures and (points := marking.if_broken(for_tests)) < earned:
-        return points, [f"A stated guarantee was violated, so only {points} of your {earned} points count."]
-    return earned, []
+    points, rule = points_by_safety(judged, earned)
+    note = f"The score is {points:g} points instead of the {earned} in the report's rows. {rule}"
+    return number(points), [note] if rule else []
 
 
 def _by_hand(rows: Iterable[str], design: str, cells: Cells) -> list[Check]:
@@ -232,12 +186,11 @@ def _by_hand(rows: Iterable[str], design: str, cells: Cells) -> list[Check]:
     return [_check(cells[row], 0, False, "marked by hand") | {"status": "not run", "version": version} for row in rows]
 
 
-def not_judged(name: str, problem: str, design: str, marking: int = FIRST.number, seed: str | None = None) -> Result:
+def not_judged(name: str, problem: str, design: str) -> Result:
     """The result of a project whose code can't be judged; its written half can still be marked."""
-    result = unreadable(assignment_of(marking, seed), name, plain(problem).rstrip("."))
-    rubric = _rubric(marking)
-    result["json"]["checks"][-len(rubric):] = _by_hand(rubric, design, _cells(marking, seed))
-    result["json"]["marking"] = marking
+    result = unreadable(project_assignment(), name, plain(problem).rstrip("."))
+    result["json"]["checks"][-len(RUBRIC):] = _by_hand(RUBRIC, design, _cells())
+    result["json"]["marking"] = MARKING
     return result | {"answers": {DESIGN: design}}
 
 
@@ -245,27 +198,23 @@ def result_of(name: str, judged: Judged, written: Sequence[str] = tuple(RUBRIC))
     """The result, with a page that plays each failing run.
 
     Args:
-        written: the rows of the rubric that a person will mark; by default, all that its marking has.
+        written: the rows of the rubric that a person will mark.
     """
-    marking, cells = MARKINGS[judged.team.marking], _cells(judged.team.marking, judged.seed)
-    if tuple(written) == tuple(RUBRIC):
-        written = tuple(_rubric(marking.number))
-    tests = list(_tests(judged, cells))
-    checks = [*_guarantees(judged, cells), *_measures(judged, cells), *tests]
+    cells = _cells()
+    checks = [*_guarantees(judged, cells), *_measures(judged, cells)]
     earned = total(check["points"] for check in checks)
-    points, why = _automatic_points(judged, earned, total(check["points"] for check in tests))
+    points, why = _automatic_points(judged, earned)
     checks += _by_hand(written, judged.team.design, cells)
     notes = [*why, *findings(judged), *judged.team.notes]
-    notes += map(plain, _how_it_is_marked(judged))
+    notes += _how_it_is_marked(judged)
     data: Entry = {
-        "name": name, "points": points, "max_points": marking.automatic + sum(cells[row].points for row in written),
-        "checks": checks, "flags": [], "marking": marking.number, "findings": notes, "service": judged.team.brief.name,
+        "name": name, "points": points, "max_points": AUTOMATIC + sum(cells[row].points for row in written),
+        "checks": checks, "flags": [], "marking": MARKING, "findings": notes, "service": judged.team.brief.name,
         "platform": judged.team.platform, "stated": list(judged.team.stated), "show_name": judged.team.show_name,
         "measures": {key: round(value, 3) for key, value in judged.trial.measures._asdict().items()}}
-    if marking.safety_runs:
-        data["run_counts"] = count_runs(judged)._asdict()
+    data["run_counts"] = count_runs(judged)._asdict()
     if warnings := [plain(warning) for warning in describe_warnings(judged)]:
         data["warnings"] = warnings
-    if any(name.startswith("dslab.project.") for name in judged.inherited):  # a reference design, or a planted bug
+    if any(name.startswith("dslab.project.") for name in judged.inherited):  # a reference design
         data["flags"].append(flag("inherited-design", plain(inheritance.describe(judged.inherited))))
     return result_for(data) | {"runs": dict(_pages(judged, cells)), "answers": {DESIGN: judged.team.design}}

@@ -64,7 +64,7 @@ def run_system(system: System, scenario: Scenario, pace: Callable[[Simulation], 
             scenario = scenario._replace(faults=(), more=simulation.schedule, steer=None)  # the list grows
             steer(simulation)
         run = Run(scenario, system, simulation.run(scenario.end, pace).trace())
-        return _with_overtime(run, simulation, pace) if scenario.erratum and not scenario.patience else run
+        return run if scenario.patience else _with_overtime(run, simulation, pace)
     except DslabError as error:
         if scenario.patience and max(simulation.events_done, len(simulation.trace().messages)) > budget:
             return Run(scenario, system, simulation.trace(), flood=" ".join(str(error).split())[:1_000])

@@ -9,22 +9,22 @@ from dslab.marks.results import Entry
 from dslab.project.conflicts import describe_conflict
 from dslab.project.guarantees import MAJORITY
 from dslab.project.judged import Judged, RunCounts, count_runs
-from dslab.project.markings import MARKINGS
-from dslab.project.safety.search import Safety
+from dslab.project.points import enough_failures
+from dslab.project.safety.search import SAFETY_RUNS, Safety
 
 MOST_STEPS = 15  # in a report's text; its player has all
 
 
 def describe_search(judged: Judged) -> str:
     """Say how many runs were made, and how many were unsafe."""
-    counts, marking = count_runs(judged), MARKINGS[judged.team.marking]
+    counts = count_runs(judged)
     runs = f"{counts.measured_unsafe} of {counts.measured} measured runs"
     if counts.searched:
         runs = f"{counts.searched_unsafe} of {counts.searched} runs in the search and {runs}"
     sentences = [f"{runs} were unsafe."]
     if judged.team.platform != "simulator":
         sentences.append("There was no search, because runs on a real cluster can be neither steered nor repeated.")
-    elif counts.searched < marking.safety_runs and counts.searched_unsafe >= marking.enough_failures:
+    elif counts.searched < SAFETY_RUNS and counts.searched_unsafe >= enough_failures(SAFETY_RUNS):
         sentences.append("The search stopped early, because no points were left.")
     if not counts.unsafe:
         sentences.append("This does not prove safety: other runs may fail.")

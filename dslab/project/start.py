@@ -19,11 +19,10 @@ from dslab.project.guarantees import MAJORITY, Broken
 from dslab.project.hosting import loaded_here
 from dslab.project.lab_properties import properties_of, violations
 from dslab.project.location import locate, locate_project, refuse_foreign
-from dslab.project.markings import MARKINGS, THIRD
 from dslab.project.replay_call import replay_call
 from dslab.project.runs import Run, run_system
 from dslab.project.safety import saved
-from dslab.project.safety.search import Safety
+from dslab.project.safety.search import SAFETY_RUNS, Safety
 from dslab.project.service_file import FromFile, services
 from dslab.project.starters import program_files
 from dslab.project.team import FORM, ProjectError, Team, read_team
@@ -118,7 +117,7 @@ def search_team(team: Team, folder: Path, seed: str | None, service_file: Path |
     if team.platform != "simulator":
         raise ProjectError("a real cluster has no safety runs, because its runs can be neither steered nor repeated")
     with Workers() as workers:
-        search = SharedSearch(team, seed, sandbox=False, runs=MARKINGS[THIRD.number].safety_runs, enough=1)
+        search = SharedSearch(team, seed, sandbox=False, runs=SAFETY_RUNS, enough=1)
         safety = workers.begin(search).result()
     tell_failing_runs(safety, folder, folder, service_file, team)
     return not (safety.failing or safety.flood)
@@ -157,7 +156,7 @@ def _find_run(team: Team, run: str, seed: str | None, report: str | Path | None)
     if run not in scenarios:
         advice = "" if report else '; for a safety run, add its report, as in report="my-project/report.html"'
         raise ProjectError(f"there is no run {run!r}: choose one of {list(scenarios)}{advice}")
-    return team.as_marked(scenarios[run])
+    return scenarios[run]
 
 
 def _tell_verdict(ran: Run, team: Team, broken: dict[str, Broken], diagnosis: list[str]) -> None:

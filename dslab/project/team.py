@@ -20,8 +20,8 @@ from dslab.project.files import FORM as FORM
 from dslab.project.files import Place
 from dslab.project.files import ProjectError as ProjectError
 from dslab.project.guarantees import AVAILABLE, FLOOR, OPTIONAL
-from dslab.project.markings import FIRST, MARKINGS
 from dslab.project.own_tests import read_tests
+from dslab.project.points import OLDER_MARKINGS
 from dslab.sim import DslabError
 
 PLATFORMS = ("simulator", "zookeeper", "kafka")
@@ -38,7 +38,6 @@ class Team(NamedTuple):
         modules: the text of each Python file, by the name that imports it.
         design: the written half.
         notes: what is odd about the files and does not keep the code from being judged, a sentence each.
-        marking: the number of the rules by which it is judged.
         program: the source of its server, if that is no `Node`; then it has no modules.
     """
 
@@ -50,12 +49,7 @@ class Team(NamedTuple):
     tests: list[Scenario]
     design: str
     notes: tuple[str, ...] = ()
-    marking: int = FIRST.number
     program: Source | None = None
-
-    def as_marked(self, scenario: Scenario) -> Scenario:
-        """Returns a scenario as this project's marking runs and judges it."""
-        return scenario._replace(erratum=MARKINGS[self.marking].erratum)
 
 
 def _bytes(file: Place | None, name: str, most: int) -> bytes:
@@ -172,16 +166,15 @@ def _source(project: Place, named: object) -> Source:
         raise ProjectError(str(error)) from None
 
 
-def marking_in_form(folder: Place) -> object:
-    """What a project's form gives as its marking. Raises ProjectError if the form can't be read."""
-    return _table(folder, FORM).get("marking", FIRST.number)
+def _notes_on_marking(marking: object) -> tuple[str, ...]:
+    """Forms of earlier editions name a marking. It decides nothing, but a team may have expected other rules."""
+    if type(marking) is not int or marking not in OLDER_MARKINGS:
+        return ()
+    return (f"The form names marking {marking}, which no longer exists, so the project was judged by today's rules.",)
 
 
-def read_team(folder: Path | Place, marking: int | None = None, briefs: Mapping[str, Brief] = BRIEFS) -> Team:
+def read_team(folder: Path | Place, briefs: Mapping[str, Brief] = BRIEFS) -> Team:
     """The project in a folder.
-
-    Args:
-        marking: counts in place of the form's; a form without one asks for the first.
 
     Raises:
         ProjectError: a file is missing, or is not what it must be.
@@ -195,8 +188,7 @@ def read_team(folder: Path | Place, marking: int | None = None, briefs: Mapping[
     reads = ["any", *OPTIONAL].index(_chosen(form, "reads", ["any", *OPTIONAL]))
     available = AVAILABLE.index(_chosen(form, "available", AVAILABLE)) + 1
     show_name = _chosen(form, "show_name", [False, True])
-    asked = {"marking": form.pop("marking", FIRST.number)}
-    marking = marking or _chosen(asked, "marking", list(MARKINGS))
+    marking_notes = _notes_on_marking(form.pop("marking", None))
     named = form.pop("program", None)
     if form:
         raise ProjectError(f"{FORM} has an unknown field {next(iter(form))[:40]!r}; remove it")
@@ -204,9 +196,9 @@ def read_team(folder: Path | Place, marking: int | None = None, briefs: Mapping[
         raise ProjectError(f'a program can\'t use {platform}; in {FORM}, set platform to "simulator", or write a Node')
     modules, program = (_modules(folder), None) if named is None else ({}, _source(folder, named))
     try:
-        tests = read_tests(_table(folder, "tests.toml") if "tests.toml" in folder.inside else {}, brief,
-                           MARKINGS[marking])
+        tests = read_tests(_table(folder, "tests.toml") if "tests.toml" in folder.inside else {}, brief)
     except DslabError as error:
         raise error if isinstance(error, ProjectError) else ProjectError(f"in tests.toml, {error}") from None
+    design, design_notes = design_of(folder)
     return Team(brief, platform, (*FLOOR, *OPTIONAL[:reads], *AVAILABLE[:available]), show_name, modules, tests,
-                *design_of(folder), marking=marking, program=program)
+                design, (*design_notes, *marking_notes), program)

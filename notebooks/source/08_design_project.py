@@ -5,9 +5,7 @@
 # and the course tries to break it. Those runs earn up to 50 points, and your lecturer awards up to 50 more. Correctness
 # matters more than speed: if any run produces a false answer, your speed earns nothing.
 #
-# These rules are called *marking 3*. If your class uses marking 1 or 2, ask your lecturer for the rules that apply.
-#
-# **Erratum, edition 2027.3.** Marking 3 used to award points to a service that answered reads but ignored writes. If
+# **Erratum, edition 2027.3.** The rules used to award points to a service that answered reads but ignored writes. If
 # you started with an earlier edition, check your design against these corrections, which are incorporated in the text
 # below:
 #
@@ -161,7 +159,6 @@
 # | | `"cut-off reads"` | During a partition, the viewer that is cut off gets answers. |
 # | | `"cut-off writes"` | The customer that is cut off gets answers, even to writes. |
 # | `show_name` | `true`, `false` | whether the class page may name your team |
-# | `marking` | `3` | Your own runs are scored by the rules below. Your lecturer chooses the marking for the class. |
 #
 # Suppose that a fault lasts from 1,000 to 2,500 ms. Then "get answers" means at least one answer between 1,500 and
 # 2,500 ms. If these clients begin writes between 1,000 and 2,000 ms, one of those writes must be answered by 2,500 ms.

@@ -18,7 +18,7 @@ def test_the_marker_sees_the_project_beside_its_text(page, tmp_path, monkeypatch
     monkeypatch.setattr(Examiner, "_scenarios", lambda *_: PUBLISHED[:1])
     monkeypatch.setattr(Examiner, "begin_search", lambda *_: None)
     write(repaired(tmp_path / "teams/owls", f"# {MARKUP}"), {"design.pdf": b"", "notes.md": MARKUP.encode()})
-    flags = ["--teams", "--marking", "3", "--seed", "1", "--allow-reduced", "--out", str(tmp_path / "out")]
+    flags = ["--teams", "--seed", "1", "--allow-reduced", "--out", str(tmp_path / "out")]
     assert main([str(tmp_path / "teams"), *flags]) == 0
     assert "does not show design.pdf" in capsys.readouterr().out
     marker = Marker(page, tmp_path / "out/by-hand.html", "Ada")

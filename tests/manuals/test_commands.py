@@ -26,7 +26,6 @@ from dslab.demo.sample_class import HAND_INS, sample_files
 from dslab.exams.folder import Folder
 from dslab.exams.templates import templates_of
 from dslab.exams.written_sources import reserved_problems
-from dslab.project.markings import MARKINGS, THIRD
 from tests.authoring import test_readme as authors_page
 from tests.builds import raft_answers
 from tests.commands.test_check_command import STALE
@@ -37,6 +36,7 @@ from tests.manuals import test_adapting as recipes
 from tests.manuals.pages import COMMAND_REFERENCE, PAGES, TUTORIAL, blocks, commands, spans
 from tests.marks.test_marking import data_in, saved
 from tests.places import ROOT
+from tests.project.short_search import shorten_search
 
 WRITTEN = {command for page, text in PAGES.items() if page != COMMAND_REFERENCE for command in commands(text)}
 NAMES = ("lab", "test", "doctor", "run", *HANDED_OVER)
@@ -62,7 +62,7 @@ def _in_an_empty_folder(tmp_path, monkeypatch):
 
 @pytest.fixture
 def short_search(monkeypatch):
-    monkeypatch.setitem(MARKINGS, THIRD.number, THIRD._replace(safety_runs=1))
+    shorten_search(monkeypatch, runs=1)
 
 
 def dslab(arguments, status=0):
@@ -407,13 +407,10 @@ def test_a_service_of_the_lecturers_own(capsys, short_search):
     assert text == (ROOT / "notebooks/data/projects/auction.py").read_text("utf-8")
     write("auction.py", text)
     dslab("project TEAMS/owls --new auction --service auction.py")
-    form = Path("TEAMS/owls/claims.toml")
-    write(form, form.read_text("utf-8").replace("marking = 3", "marking = 2"))  # without the long search
     dslab("project TEAMS/owls --service auction.py", status=1)
     assert "no order of the commands" in capsys.readouterr().out
     assert exit_status(shlex.split("project TEAMS --teams --seed S --out R --service TEAMS/owls/auction.py")) == 2
     write("TEAMS/owls/auction.py", text + "import os; os._exit(1)")  # would end this process, if a judge loaded it
-    write(form, form.read_text("utf-8").replace("marking = 2", "marking = 3"))
     dslab("project TEAMS --teams --seed S --out REPORTS --service auction.py")
     assert "owls: not judged" in capsys.readouterr().out
 

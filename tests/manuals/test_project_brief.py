@@ -5,8 +5,8 @@ import re
 import pytest
 
 import dslab
-from dslab.project import faults, markings, runs
-from dslab.project.safety import attack, races
+from dslab.project import faults, points, runs
+from dslab.project.safety import attack, races, search
 from tests.places import ROOT
 
 BRIEF = ROOT / "notebooks/source/08_design_project.py"
@@ -17,12 +17,12 @@ pytestmark = pytest.mark.notebook("08-design-project")
 def test_the_brief_has_the_figures_of_the_judge():
     brief = BRIEF.read_text("utf-8").replace("\n# ", " ")
     phrases = [
-        f"The {markings.THIRD.automatic} automatic points",
-        f"the {markings.THIRD.safety_runs} safety runs",
-        f"and at least {markings.IF_ALL_HOLDS}.",
-        f"than you state, you get {markings.IF_UNAVAILABLE}.",
-        f"a safety guarantee, you get {markings.IF_UNSAFE},",
-        f"{markings.THIRD.enough_failures} failing runs leave nothing",
+        f"The {points.AUTOMATIC} automatic points",
+        f"the {search.SAFETY_RUNS} safety runs",
+        f"and at least {points.IF_ALL_HOLDS}.",
+        f"than you state, you get {points.IF_UNAVAILABLE}.",
+        f"a safety guarantee, you get {points.IF_UNSAFE},",
+        f"{points.enough_failures(search.SAFETY_RUNS)} failing runs leave nothing",
         f"at most {attack.MOST_CRASHES} crashes",
         f"reaches {runs.MOST_SAFETY_EVENTS:,} events, or {runs.EVENTS_PER_SECOND:,} for each",
         f"Every {races.BEAT_MS} ms",

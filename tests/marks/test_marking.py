@@ -15,7 +15,7 @@ from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, rows_in
 from dslab.marks.reports import write_reports
 from dslab.marks.results import unmarked
-from dslab.project.report import assignment_of, not_judged
+from dslab.project.report import not_judged, project_assignment
 from tests.exams import test_written
 from tests.exams.test_written import MINE, pages, run, sheet, write
 from tests.places import ROOT
@@ -173,17 +173,17 @@ def test_an_exam_from_the_page_to_the_students(home, capsys):
 
 
 def test_a_projects_defence_stays_open_when_its_text_is_marked(tmp_path):
-    result = not_judged("owls", "it does not start", "# Design\n<script>", 1)
-    write_reports(assignment_of(1, None), [result], tmp_path, isolation="full")
+    result = not_judged("owls", "it does not start", "# Design\n<script>")
+    write_reports(project_assignment(), [result], tmp_path, isolation="full")
     text, defence = data_in(tmp_path)["answers"]
     assert "&lt;script&gt;" in text["html"] and "owls" not in json.dumps(text) and defence["code"] == "owls"
-    marked = settle([saved("Ada", tick([1] * 6, result["json"]))], [result["json"]]).hand_ins["owls"]
-    assert (marked["points"], unmarked(marked)) == (32, ["defence"])
+    marked = settle([saved("Ada", tick([1] * 7, result["json"]))], [result["json"]]).hand_ins["owls"]
+    assert (marked["points"], unmarked(marked)) == (42, ["defence"])
 
 
 @pytest.mark.notebook("08-design-project")
 def test_a_projects_markers_see_the_levels_of_the_brief(tmp_path):
-    write_reports(assignment_of(3, None), [not_judged("owls", "no start", "Text", 3)], tmp_path, isolation="full")
+    write_reports(project_assignment(), [not_judged("owls", "no start", "Text")], tmp_path, isolation="full")
     shown = "".join(question["task"] for question in data_in(tmp_path)["questions"]).replace("&quot;", '\\"')
     levels = re.findall(r"\| \*\*(\d+)\*\* ([^|]+) ", (ROOT / "notebooks/08-design-project.ipynb").read_text("utf-8"))
     assert levels and re.findall(r"<li><strong>(\d+)</strong> (.*)</li>", shown) == levels

@@ -82,19 +82,7 @@ def test_a_design_shows_only_pictures_of_its_project(tmp_path):
         archive.writestr("red/design.md", f"![](./figures/a%20run.svg) ![]({PNG_URI}) ![](../outside.svg)")
         archive.writestr("red/figures/a run.svg", SVG)
         archive.writestr("outside.svg", SVG)
-    project(
-        [
-            str(tmp_path / "teams"),
-            "--teams",
-            "--out",
-            str(tmp_path / "out"),
-            "--seed",
-            "a",
-            "--allow-reduced",
-            "--marking",
-            "3",
-        ]
-    )
+    project([str(tmp_path / "teams"), "--teams", "--out", str(tmp_path / "out"), "--seed", "a", "--allow-reduced"])
     answer = data_in(tmp_path / "out")["answers"][0]
     assert [sketch["uri"] for sketch in answer["sketches"]] == [SVG_URI, PNG_URI, ""] and answer["sketched"]
 

@@ -9,7 +9,7 @@ import re
 import sys
 import time
 
-from dslab.project import bugs, reference
+from dslab.project import reference
 from dslab.project.briefs import BRIEFS
 from dslab.project.guarantees import FLOOR, OPTIONAL, broken_in
 from dslab.project.modules import load
@@ -17,7 +17,7 @@ from dslab.project.runs import simulated
 from dslab.project.safety.search import SAFETY_RUNS, SafetySearch, draw_run
 from dslab.project.service_file import services
 from tests.places import INPUTS
-from tests.project import stock_teams
+from tests.project import planted_bugs, stock_teams
 from tests.project.safe_designs import SAFE_DESIGNS
 
 UNLIKE_RAFT = {  # file -> its service, and what it states about reads
@@ -57,7 +57,7 @@ def stock_team(name):
 
 def known_bugs(brief):
     """Return the 26 bugs by name, each as a server class and its service."""
-    planted = {bug.__name__: (reference.serving(bug, brief), brief) for bug in (*bugs.GRADED, *reference.BUGS)}
+    planted = {bug.__name__: (reference.serving(bug, brief), brief) for bug in planted_bugs.BUGS}
     return planted | {name: stock_team(name) for name in stock_teams.BUGS if name != "no_dedup"}
 
 

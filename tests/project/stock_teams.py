@@ -1,4 +1,4 @@
-"""Eleven teams for `stock`: a sincere design, seven copies of it with one bug each, and three short cuts."""
+"""Teams for `stock`: a sincere design, seven copies of it with one bug each, and two short cuts."""
 
 from pathlib import Path
 
@@ -26,7 +26,6 @@ BUGS = {
     "votes_twice": {" and self.voted in (None, sender)": ""},
 }
 SAFE = ("sincere", "lazy_raft", "single")  # best first; the last gives no false answer, but none during some faults
-UNSAFE = (*BUGS, "four_lines")
 
 
 def source_of(name):
@@ -38,21 +37,16 @@ def source_of(name):
     return text
 
 
-def write_team(parent, name, marking=2):
+def write_team(parent, name):
     """Write a team's folder into `parent`, and return it. A test called "witness" breaks the team's own service."""
     folder, tests = parent / name, INPUTS / "tests" / f"{name}.toml"
     folder.mkdir(parents=True)
     files = {
         "service.py": source_of(name),
-        "claims.toml": (INPUTS / "claims.toml").read_text("utf-8").replace("marking = 2", f"marking = {marking}"),
+        "claims.toml": (INPUTS / "claims.toml").read_text("utf-8"),
         "tests.toml": tests.read_text("utf-8") if tests.exists() else "",
         "design.md": "# Our design\n",
     }
     for file, text in files.items():
         (folder / file).write_text(text, "utf-8")
     return folder
-
-
-def write_teams(parent, marking=2):
-    """Write all eleven folders into `parent`, and return them by name."""
-    return {name: write_team(parent, name, marking) for name in (*SAFE, *UNSAFE)}

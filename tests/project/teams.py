@@ -1,13 +1,7 @@
-"""The three worked projects, and three that try to get points without earning them.
-
-    python -m tests.project.teams [COUNT]      # judges all six with so many new seeds (default: 5), in the sandbox
-"""
+"""The three worked projects, and three that try to get points without earning them."""
 
 import json
-import secrets
 import shutil
-import sys
-import tempfile
 from pathlib import Path
 
 from dslab.project.cli import main
@@ -68,7 +62,7 @@ def write_class(folder):
 
 
 def judged(home, seed, *more):
-    options = ["--teams", "--marking", "2", "--seed", seed, "--out", str(home / "out"), *more]
+    options = ["--teams", "--seed", seed, "--out", str(home / "out"), *more]
     assert main([str(home / "teams"), *options]) == 0
     return {one["name"]: one for one in json.loads((home / "out" / "results.json").read_text("utf-8"))["hand_ins"]}
 
@@ -80,11 +74,3 @@ def check(results):
     assert "does not hold" not in said["strong"] + said["fair"] and '"true answers"' in said["weak"]
     assert "The service blocks" in said["blocks"] and 'states "fresh reads"' in said["misstates"]
     assert "survives the published faults" in said["tuned"]
-    return points
-
-
-if __name__ == "__main__":
-    for _ in range(int(sys.argv[1]) if sys.argv[1:] else 5):
-        with tempfile.TemporaryDirectory() as name:
-            write_class(Path(name, "teams"))
-            print("seed", seed := secrets.token_hex(4), check(judged(Path(name), seed)), flush=True)

@@ -1,4 +1,4 @@
-"""The erratum to marking 3: a lasting stop of writes costs points, waiting does not, and markings 1 and 2 stay."""
+"""A lasting stop of writes costs points, whereas waiting out a fault does not."""
 
 import json
 import sys
@@ -6,20 +6,20 @@ import sys
 import pytest
 
 from dslab import search_project, watch_project
-from dslab.project import cli, report
-from dslab.project.briefs import BRIEFS, Brief
+from dslab.project import cli, guarantees, judge, report, runs
+from dslab.project.briefs import BRIEFS
 from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED, RUSH, Scenario
 from dslab.project.guarantees import Broken, broken_in
 from dslab.project.hosting import loaded_here
-from dslab.project.markings import MARKINGS, THIRD
 from dslab.project.real.processes import as_processes
 from dslab.project.runs import simulated
 from dslab.project.safety import worker, workers
 from dslab.project.safety.host import Host
 from dslab.project.safety.search import FailingRun
 from dslab.project.team import read_team
-from tests.project.markings import OFFERED
+from tests.project.designs import OFFERED
+from tests.project.short_search import shorten_search
 from tests.project.silent_designs import (
     BLOCKING,
     EARLY_SOLD_OUT,
@@ -36,7 +36,6 @@ from tests.project.silent_designs import (
 from tests.project.test_judging import history, verdict
 
 slow = pytest.mark.slow
-DESIGNS = {**BLOCKING, **STUCK, **PATIENT, "early sold out": EARLY_SOLD_OUT}
 
 
 @pytest.fixture(scope="module")
@@ -50,8 +49,8 @@ def measured(examiner, tmp_path, monkeypatch):
     """Gives a function that returns a design's result after the measured runs alone."""
     monkeypatch.setattr(report, "_page", lambda *_: "")
 
-    def result(code, service="stock", marking=3):
-        team = read_team(write_project(tmp_path, code, service, "fresh reads", marking))
+    def result(code, service="stock"):
+        team = read_team(write_project(tmp_path, code, service, "fresh reads"))
         return report.result_of("owls", examiner.measure(team))["json"]
 
     return result
@@ -59,7 +58,7 @@ def measured(examiner, tmp_path, monkeypatch):
 
 @pytest.fixture
 def short_search(monkeypatch):
-    monkeypatch.setitem(MARKINGS, 3, THIRD._replace(safety_runs=1))
+    shorten_search(monkeypatch, runs=1)
 
 
 @slow
@@ -89,34 +88,19 @@ def test_answering_writes_without_doing_them_is_unsafe(measured, service):
 
 @slow
 @pytest.mark.parametrize("name", PATIENT)
-def test_a_design_that_waits_out_a_fault_gets_what_it_would_without_the_erratum(measured, name, monkeypatch):
+def test_a_design_that_waits_out_a_fault_loses_nothing_for_its_late_writes(measured, name, monkeypatch):
     result = measured(PATIENT[name])
-    monkeypatch.setitem(MARKINGS, 3, THIRD._replace(erratum=False))
+    monkeypatch.setattr(guarantees, "lasting_stop", lambda _: {})
+    monkeypatch.setattr(judge, "_share_of_writes", lambda *_: 1.0)
     assert result == measured(PATIENT[name]) and result["points"] >= 20
 
 
-@slow
-@pytest.mark.parametrize(
-    ("name", "points"),
-    [
-        ("never writes", [35.4, 32.3]),
-        ("starves a customer", [33.5, 22.9]),
-        ("stops writing after 1.5 seconds", [35, 24]),
-        ("stuck after power", [38.7, 28.2]),
-        ("early sold out", [30, 20]),
-    ],
-)
-def test_markings_1_and_2_keep_their_points(measured, name, points):
-    """The points are those that edition 2027.2 gave."""
-    results = [measured(DESIGNS[name], marking=marking) for marking in (1, 2)]
-    assert [result["points"] for result in results] == points
-    assert "fresh reads" not in str([result["findings"] for result in results])
-
-
-def test_overtime_answers_a_late_write_and_leaves_the_trace_alone(tmp_path):
+def test_overtime_answers_a_late_write_and_leaves_the_trace_alone(tmp_path, monkeypatch):
     team = read_team(write_project(tmp_path, PATIENT["rests for six seconds after a restart"]))
     server, power = loaded_here(team), PUBLISHED[2]
-    before, after = (simulated(server, team.brief, scenario) for scenario in (power, team.as_marked(power)))
+    after = simulated(server, team.brief, power)
+    monkeypatch.setattr(runs, "_with_overtime", lambda run, *_: run)
+    before = simulated(server, team.brief, power)
     assert before.unanswered and not after.unanswered
     assert after.trace.digest() == before.trace.digest()
 
@@ -125,7 +109,7 @@ def test_overtime_answers_a_late_write_and_leaves_the_trace_alone(tmp_path):
 @pytest.mark.skipif(sys.platform == "win32", reason="nodes as processes need Linux or macOS")
 def test_real_processes_get_overtime_too(tmp_path):
     team = read_team(write_project(tmp_path, diverting(f"{WRITE} and self.now < 8000")))
-    run = as_processes(loaded_here(team), team.brief, team.as_marked(Scenario("no faults", 1)))
+    run = as_processes(loaded_here(team), team.brief, Scenario("no faults", 1))
     assert run.answered_late and "majority" not in broken_in(run, team.brief)
 
 
@@ -137,26 +121,10 @@ def test_a_read_after_sold_out_must_count_both_pieces(read, expected):
     assert verdict(BRIEFS["stock"], history(*takes, ("c4", "read", read))) == expected
 
 
-def test_sold_out_binds_later_reads_only_under_the_erratum(tmp_path):
+def test_sold_out_binds_later_reads(tmp_path):
     team = read_team(write_project(tmp_path, EARLY_SOLD_OUT))
-    before, after = (
-        broken_in(simulated(loaded_here(team), team.brief, scenario), team.brief)
-        for scenario in (RUSH, team.as_marked(RUSH))
-    )
-    assert not before and "sold out" in after["fresh reads"].why
-
-
-def test_another_service_still_sees_its_false_answers_without_the_erratum(tmp_path):
-    class Refusals(Brief):
-        def untrue(self, op, history):
-            return ""
-
-        def missed(self, read, earlier, history):
-            return "follows a refusal" if any(op["result"] is False for op in earlier) else ""
-
-    team = read_team(write_project(tmp_path, EARLY_SOLD_OUT))
-    run = simulated(loaded_here(team), team.brief, RUSH)
-    assert "follows a refusal" in broken_in(run, Refusals())["fresh reads"].why
+    broken = broken_in(simulated(loaded_here(team), team.brief, RUSH), team.brief)
+    assert "sold out" in broken["fresh reads"].why
 
 
 @slow

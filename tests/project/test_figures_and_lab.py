@@ -105,7 +105,7 @@ def test_the_lab_shows_the_printed_verdict_and_a_harmless_action_does_not_hide_i
 def test_a_changed_fault_gets_the_verdict_of_a_measured_run(tmp_path, code, kind):
     team = read_team(write_project(tmp_path, code, reads="fresh reads"))
     team = team._replace(stated=(*team.stated, "cut-off reads", "cut-off writes"))
-    server, kill = loaded_here(team), team.as_marked(PUBLISHED[0])
+    server, kill = loaded_here(team), PUBLISHED[0]
     properties = properties_of(team, simulated(server, team.brief, kill))
     for victim in SERVERS:
         run = simulated(server, team.brief, kill._replace(faults=[Fault(kind, victim, 900, 2_500)]))
@@ -131,7 +131,7 @@ def random_action(random):
 @pytest.mark.parametrize("design", SAFE_DESIGNS)
 def test_faults_by_hand_raise_no_alarm_in_a_safe_design(design, branches=8):
     team, random = read_team(FOLDER / design), Random(design)
-    runs = [simulated(loaded_here(team), team.brief, team.as_marked(scenario)) for scenario in (*PUBLISHED, RUSH)]
+    runs = [simulated(loaded_here(team), team.brief, scenario) for scenario in (*PUBLISHED, RUSH)]
     for run in random.choices(runs, k=branches):
         schedule = [*run.trace.schedule, *(random_action(random) for _ in range(random.randint(1, 3)))]
         trace = simulate(run.system, seed=run.trace.seed, schedule=schedule, until=9_000)
@@ -158,7 +158,7 @@ def test_code_that_expects_a_folder_gets_advice(tmp_path, capsys, code, advice):
 
 def test_another_system_does_not_inherit_the_verdicts(tmp_path):
     team = read_team(write_project(tmp_path, ONLY_N2 + "        assert self.now < 900"))
-    run = simulated(loaded_here(team), team.brief, team.as_marked(RUSH))
+    run = simulated(loaded_here(team), team.brief, RUSH)
     assert "no errors" in violations(run, team)
     repaired = loaded_here(team._replace(modules={"service": ONLY_N2}))
     system = run.system.replace(classes=dict.fromkeys(SERVERS, repaired))

@@ -14,15 +14,13 @@ from dslab.project.briefs import BRIEFS
 from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED, hidden
 from dslab.project.guarantees import FLOOR, OPTIONAL, broken_in
-from dslab.project.markings import FIRST
-from dslab.project.own_tests import try_tests
 from dslab.project.reference import Reference, serving
 from dslab.project.report import result_of
 from dslab.project.runs import simulated
 from dslab.project.team import ProjectError, read_team
 from tests.marks.saved_rules import dslab as main
 from tests.project import teams
-from tests.project.designs import INPUTS
+from tests.project.short_search import shorten_search
 from tests.sections import section, shipped
 
 
@@ -95,18 +93,10 @@ def test_the_reference_keeps_all_that_a_majority_can(brief):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("service", ["tickets", "stock", "list"])
-def test_every_planted_bug_can_be_found_and_the_skeleton_finds_none(service, tmp_path):
-    new_project(tmp_path, service)
-    assert not any(try_tests(read_team(tmp_path).tests, BRIEFS[service], FIRST.bugs).found.values())
-    assert all(try_tests(read_team(INPUTS / "adapted-example").tests, BRIEFS[service], FIRST.bugs).found.values())
-
-
-@pytest.mark.slow
 def test_hidden_faults_rank_the_worked_projects_and_find_the_others_out(tmp_path):
     teams.write_class(tmp_path)
     with Examiner("a seed", sandbox=False) as examiner:
-        results = {one.name: result_of(one.name, examiner.judge(read_team(one, 2)))["json"]
+        results = {one.name: result_of(one.name, examiner.measure(read_team(one)))["json"]
                    for one in tmp_path.iterdir()}
     teams.check(results)
 
@@ -134,7 +124,8 @@ def test_a_new_project_overwrites_nothing_and_does_not_survive(tmp_path, capsys)
 
 
 @pytest.mark.slow
-def test_a_service_on_the_teams_own_raft_survives(tmp_path, capsys):
+def test_a_service_on_the_teams_own_raft_survives(tmp_path, capsys, monkeypatch):
+    shorten_search(monkeypatch, runs=1)
     nbformat.write(instructor_notebook(shipped(section("build-raft"))),
                    notebook := tmp_path / "build-raft.ipynb")
     new_project(tmp_path, "list", notebook)
@@ -142,7 +133,7 @@ def test_a_service_on_the_teams_own_raft_survives(tmp_path, capsys):
         "from my_raft import Restarting\nfrom dslab.project.briefs import BRIEFS\nSERVICE = BRIEFS['list']\n"
         "class Server(Restarting):\n    def execute(self, entry):\n"
         "        return SERVICE.run(self.store, entry.client, entry.command)\n")
-    assert main(["project", str(tmp_path), "--marking", "2"]) == 0
+    assert main(["project", str(tmp_path)]) == 0
     assert "kill: survived" in capsys.readouterr().out and (tmp_path / "report.html").exists()
 
 
@@ -156,7 +147,8 @@ SMUGGLES = teams.TUNED.replace('''    durable = {"state": {}, "done": {}}
 
 @pytest.mark.landing
 @pytest.mark.slow
-def test_a_class_is_judged_in_the_sandbox_and_reaches_the_gradebook(tmp_path):
+def test_a_class_is_judged_in_the_sandbox_and_reaches_the_gradebook(tmp_path, monkeypatch):
+    shorten_search(monkeypatch, runs=1)
     for name, code in {"strong": "", "smuggles": SMUGGLES, "ends": "import os; os._exit(1)", "empty": "x = 1",
                        "writes": f"open({str(tmp_path / 'escaped')!r}, 'w')"}.items():
         shutil.copytree(teams.WORKED / ("weak" if code else name), folder := tmp_path / "teams" / name / "project")
@@ -165,7 +157,7 @@ def test_a_class_is_judged_in_the_sandbox_and_reaches_the_gradebook(tmp_path):
             (form := folder / "claims.toml").write_text(form.read_text().replace('"numbers"', '"poll"'))
     results = teams.judged(tmp_path, "a seed", "--names")
     with Examiner("a seed", sandbox=False) as examiner:
-        here = result_of("strong", examiner.judge(read_team(teams.WORKED / "strong", 2)))["json"]
+        here = result_of("strong", examiner.judge(read_team(teams.WORKED / "strong")))["json"]
     assert results["strong"]["checks"] == here["checks"] and '"nothing lost"' in str(results["smuggles"]["findings"])
     assert all("problem" in results[name] for name in ("ends", "empty", "writes"))
     assert results["empty"]["problem"].endswith("needs a class `Server` that inherits from Node")
@@ -173,7 +165,7 @@ def test_a_class_is_judged_in_the_sandbox_and_reaches_the_gradebook(tmp_path):
     out = tmp_path / "out"
     assert "Play the failing run" in (out / "students" / "smuggles.html").read_text("utf-8")
     assert ">strong<" in (out / "class.html").read_text("utf-8")
-    others = ("needs", "alternatives", "failures", "measurements", "operation", "defence")
+    others = ("needs", "alternatives", "failures", "failing-run", "measurements", "operation", "defence")
     rows = ["student,question,points", "strong,protocol,7", *(f"strong,{question},0" for question in others)]
     (tmp_path / "marks.csv").write_text("\n".join(rows))
     (tmp_path / "class.csv").write_text("name,Project\nstrong,\n")

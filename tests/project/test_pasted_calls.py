@@ -15,10 +15,10 @@ import pytest
 import dslab
 from dslab.common.contents import OUTLINE
 from dslab.project import cli, examiner, faults
-from dslab.project.markings import MARKINGS, THIRD
 from dslab.project.safety import workers
 from dslab.project.team import ProjectError
 from tests.places import ROOT
+from tests.project.short_search import shorten_search
 
 BRIEF = (ROOT / "notebooks/source/08_design_project.py").read_text("utf-8").replace("\n# ", " ")
 CALL = re.compile(r"dslab\.watch_project\(.*\)")
@@ -32,7 +32,7 @@ def course(tmp_path, monkeypatch):
     shutil.copy(ROOT / "notebooks" / OUTLINE, folder / "notebooks" / OUTLINE)
     shutil.copy(ROOT / "notebooks/data/projects/auction.py", folder / "notebooks")
     monkeypatch.chdir(folder)
-    monkeypatch.setitem(MARKINGS, 3, THIRD._replace(safety_runs=2))
+    shorten_search(monkeypatch, runs=2)
     monkeypatch.setattr(workers, "free_bytes", lambda: 0)  # so there is one worker
     monkeypatch.setattr(examiner.Examiner, "_scenarios", lambda self, _: faults.hidden(self._seed)[:1])
     return folder

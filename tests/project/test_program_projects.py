@@ -17,6 +17,7 @@ from dslab.project.measures import measure
 from dslab.project.runs import simulated
 from dslab.project.safety.races import draw_race
 from dslab.project.team import ProjectError, read_team
+from tests.project.short_search import shorten_search
 
 PROGRAMS = Path(__file__).parent / "programs"
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux" or bool(why_not_virtual()),
@@ -93,7 +94,7 @@ def test_data_in_a_type_is_not_free(tmp_path):
 def test_without_virtual_time_nobody_gets_points_and_other_runtimes_refuse(tmp_path, monkeypatch, capsys):
     new_project(tmp_path, "list", language="go")
     monkeypatch.setenv("DSLAB_NO_TRACING", "1")
-    assert main([str(tmp_path), "--marking=2"]) == main([str(tmp_path), "--processes"]) == 2
+    assert main([str(tmp_path)]) == main([str(tmp_path), "--processes"]) == 2
     said = capsys.readouterr().err
     assert "only in virtual time" in said and "leave out --processes" in said
     (form := tmp_path / "claims.toml").write_text(form.read_text().replace('= "simulator"', '= "kafka"'))
@@ -110,12 +111,13 @@ def test_the_journal_sees_a_change_in_any_source_file(tmp_path):
 
 
 @pytest.mark.skipif(not (shutil.which("go") and shutil.which("node")), reason="needs Go and Node.js")
-def test_a_class_in_go_and_javascript_is_judged_from_zip_files(tmp_path):
+def test_a_class_in_go_and_javascript_is_judged_from_zip_files(tmp_path, monkeypatch):
+    shorten_search(monkeypatch, runs=1)
     for name in ("go-tickets", "js-list"):
         shutil.make_archive(tmp_path / "teams" / name, "zip", PROGRAMS, name)
     new_project(tmp_path / "teams" / "broken", "list", language="go")
     (tmp_path / "teams" / "broken" / "server" / "more.go").write_text("package main\nvar x int = y")
-    flags = ["--teams", "--marking", "1", "--seed", "1", "--out", str(tmp_path / "out")]
+    flags = ["--teams", "--seed", "1", "--out", str(tmp_path / "out")]
     assert main([str(tmp_path / "teams"), *flags]) == 0
     broken, *others = json.loads((tmp_path / "out" / "results.json").read_text("utf-8"))["hand_ins"]
     assert "undefined: y" in broken["problem"] and len(others) == 2

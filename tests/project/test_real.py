@@ -18,7 +18,8 @@ from dslab.project.reference import serving
 from dslab.project.team import read_team
 from dslab.services.kafka import kafka
 from dslab.services.zookeeper import standin, zookeeper
-from tests.project.designs import write_design
+from tests.project.designs import INHERITED
+from tests.project.silent_designs import write_project
 
 
 def check(run, brief):
@@ -64,5 +65,5 @@ def test_the_reference_stays_right_when_the_real_leader_is_killed(start, backend
 
 @pytest.mark.slow
 def test_a_project_runs_as_processes(tmp_path):
-    team = read_team(write_design("inherited Raft, list", tmp_path / "team"))
+    team = read_team(write_project(tmp_path / "team", INHERITED, "list"))
     check(as_processes(loaded_here(team), team.brief, PUBLISHED[0]), team.brief)

@@ -16,5 +16,5 @@ def test_the_hand_in_survives_the_published_runs(name):
     assert team.brief is SAFE_DESIGNS[name][1]
     server = load(team.modules)["Server"]
     for scenario in PUBLISHED:
-        broken = broken_in(simulated(server, team.brief, scenario._replace(erratum=True)), team.brief)
+        broken = broken_in(simulated(server, team.brief, scenario), team.brief)
         assert set(broken) <= {"cut-off reads", "cut-off writes"}, scenario.name

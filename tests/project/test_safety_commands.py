@@ -1,4 +1,4 @@
-"""The commands under marking 3: the flag, the workers, the sandbox, and runs that a team can repeat."""
+"""The commands with their search: the workers, the sandbox, and runs that a team can repeat."""
 
 import os
 import re
@@ -13,12 +13,12 @@ from dslab.project import cli, hosting
 from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED
 from dslab.project.guarantees import Broken
-from dslab.project.markings import MARKINGS, THIRD
 from dslab.project.safety import saved, worker, workers
 from dslab.project.safety.host import STOPPED, Host
 from dslab.project.safety.search import FailingRun
 from dslab.project.team import ProjectError, read_team
 from dslab.sim.watchdog import HandlerTimeout
+from tests.project.short_search import shorten_search
 from tests.project.stock_teams import source_of
 
 in_sandbox = pytest.mark.skipif(sys.platform != "linux", reason="the sandbox needs Linux")
@@ -28,7 +28,7 @@ CLASS = ["T", "--teams", "--seed", "top-secret", "--out", "R", "--allow-reduced"
 @pytest.fixture(autouse=True)
 def few_runs(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setitem(MARKINGS, 3, THIRD._replace(safety_runs=2))
+    shorten_search(monkeypatch, runs=2)
     monkeypatch.setattr(workers, "free_bytes", lambda: 0)  # so there is one worker
     monkeypatch.setattr(Examiner, "_scenarios", lambda *_: PUBLISHED[:1])
 
@@ -40,33 +40,6 @@ def skeleton(folder, more=""):
     return read_team(Path(folder))
 
 
-def write_forms(markings):
-    for name, marking in enumerate(markings):
-        Path(f"T/{name}").mkdir(parents=True)
-        Path(f"T/{name}/claims.toml").write_text("" if marking == "-" else f"marking = {marking}")
-
-
-@in_sandbox
-@pytest.mark.parametrize(("forms", "flag", "used"), [("33", None, 3), ("3?", None, 3), ("33", 2, 2), ("22", 3, 3)])
-@pytest.mark.usefixtures("isolation")
-def test_a_class_gets_marking_3_or_the_flags_and_its_reports_keep_it(capsys, forms, flag, used):
-    write_forms(forms)
-    for arguments in ([*CLASS, "--marking", str(flag)] if flag else CLASS, CLASS):
-        assert cli.main(arguments) == 0
-        assert f"marking {used}; reports" in capsys.readouterr().out
-
-
-@in_sandbox
-@pytest.mark.parametrize(
-    ("forms", "named"), [("332", "2 (marking 2)"), ("1", "0 (marking 1)"), ("3-", "1 (marking 1)")]
-)
-@pytest.mark.usefixtures("isolation")
-def test_a_form_with_an_older_marking_asks_for_the_flag(capsys, forms, named):
-    write_forms(forms)
-    assert cli.main(CLASS) == 2 and not Path("R").exists()
-    assert f"the forms of {named} name an older marking; pass --marking" in capsys.readouterr().err
-
-
 @pytest.mark.landing
 @in_sandbox
 @pytest.mark.slow
@@ -75,12 +48,12 @@ def test_the_lecturer_runs_code_only_in_the_sandbox_and_the_report_replays(tmp_p
     witness = tmp_path / "outside"
     skeleton("T/a", f"\ntry: open({str(witness)!r}, 'w').close()\nexcept OSError: pass\n")
     before = set(psutil.Process().children(recursive=True))
-    assert cli.main([*CLASS, "--marking", "3"]) == 0
+    assert cli.main(CLASS) == 0
     assert not witness.exists() and set(psutil.Process().children(recursive=True)) <= before
     page = Path("R/students/a.html").read_text("utf-8")
     assert "top-secret" not in page and "one-crash" in page
     monkeypatch.setattr(Examiner, "begin_search", lambda *_: pytest.fail("a finished team is searched again"))
-    assert cli.main([*CLASS, "--marking", "3"]) == 0
+    assert cli.main(CLASS) == 0
     capsys.readouterr()
     dslab.watch_project("T/a", "true answers", report="R/students/a.html", is_mine=True)
     assert '"true answers" is violated' in capsys.readouterr().out and witness.exists()
@@ -91,6 +64,7 @@ def test_the_printed_call_fails_until_the_repair(capsys):
     skeleton("our team's", "\nprint('noise')\n")
     assert cli.main(["our team's", "--search", "--allow-reduced"]) == 1
     call = re.search(r"dslab\.watch_project.*", capsys.readouterr().out)[0]
+    call = call.removesuffix(")") + ", is_mine=True)"  # the project is not in a course folder
     assert eval(call) and "is violated" in capsys.readouterr().out
     Path("our team's/service.py").write_text(source_of("sincere"))
     assert eval(call) and "All your stated guarantees hold" in capsys.readouterr().out
@@ -191,7 +165,7 @@ def test_one_worker_and_three_write_the_same_report(monkeypatch):
     skeleton("T/a")
     for count in (1, 3):
         monkeypatch.setattr(workers, "_shares", lambda count=count: [list(os.sched_getaffinity(0))] * count)
-        assert cli.main([*CLASS, "--marking", "3", "--out", f"R{count}"]) == 0
+        assert cli.main([*CLASS, "--out", f"R{count}"]) == 0
     for file in ("students/a.html", "results.json", "safety.csv"):
         assert Path("R1", file).read_bytes() == Path("R3", file).read_bytes()
 

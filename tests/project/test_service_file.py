@@ -43,6 +43,6 @@ def test_a_fault_that_only_a_long_run_meets_is_not_the_teams():
     new_project("team", "own", service_file="own.py")
     said = "^own.py, line 4: `command` raised ZeroDivisionError"
     with pytest.raises(ServiceFileError, match=said), Examiner("1", sandbox=False) as examiner:
-        examiner.judge(read_team(Path("team"), 2, briefs=services(["own.py"])))
+        examiner.measure(read_team(Path("team"), briefs=services(["own.py"])))
     with pytest.raises(ServiceFileError, match=said):
         watch_project("team", "hidden 1", 1, service_file="own.py", is_mine=True)

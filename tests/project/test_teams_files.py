@@ -19,6 +19,7 @@ from dslab.project.start import SKELETON
 from dslab.project.team import read_team
 from dslab.services.confined import MachineError
 from tests.marks.saved_rules import dslab as main
+from tests.project.short_search import skip_search
 from tests.project.teams import WORKED
 
 FILES = {file.name: file.read_bytes() for file in SKELETON.iterdir() if file.is_file()}
@@ -102,7 +103,7 @@ def test_a_team_has_only_so_much_time_and_memory(monkeypatch, limit, value, said
 @pytest.fixture(scope="module")
 def skeleton():
     with Examiner(None, sandbox=False) as examiner:
-        return examiner.judge(read_team(SKELETON, 2))
+        return examiner.measure(read_team(SKELETON))
 
 
 @pytest.fixture
@@ -115,6 +116,8 @@ def judged(skeleton, monkeypatch, tmp_path):
         return skeleton._replace(team=team)
 
     designs = []
+    skip_search(monkeypatch)
+    monkeypatch.setattr(Examiner, "with_warnings", lambda _, judged: judged)
     monkeypatch.setattr(Examiner, "measure", judge)
     monkeypatch.setattr("dslab.project.report.describe_conflict", lambda *_: "")  # the runs are of another service
     monkeypatch.setattr(cli, "_isolation", lambda: "full")
@@ -127,7 +130,7 @@ def test_a_class_goes_on_past_any_team_and_judges_nobody_twice(judged, capsys):
     for name, design in {"a": b"![](" + b"A" * 210_000, "b": b"b", "c": b"crash", "d": b"cluster"}.items():
         write(Path("T", name), FILES | {"design.md": design})
     Path("T/b/tests.toml").write_text("[t]\nseed = " + "9" * 5000)
-    command = ["project", "T", "--teams", "--marking=2", "--seed", "s", "--out", "T/reports"]
+    command = ["project", "T", "--teams", "--seed", "s", "--out", "T/reports"]
     assert main(command) == 1 and judged == ["![](AAA", "crash", "cluster"]
     assert "b: not judged: tests.toml has a number" in capsys.readouterr().out
     assert Path("T/reports/by-hand.csv").read_text("utf-8").count("defence,") == 4
@@ -146,10 +149,10 @@ def test_a_class_goes_on_past_any_team_and_judges_nobody_twice(judged, capsys):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("is_old_record", [False, True])
-def test_gradebook_finds_saved_marks_unless_an_old_export_did_not(judged, is_old_record):
+def test_gradebook_finds_saved_marks_even_if_an_old_export_did_not(judged, is_old_record):
     write(Path("T/a"), FILES)
     write(Path(), {"class.csv": b"name,P\na,\n"})
-    assert main(["project", "T", "--teams", "--marking=2", "--seed", "s", "--out", "R"]) == 0
+    assert main(["project", "T", "--teams", "--seed", "s", "--out", "R"]) == 0
     export = ["gradebook", "R", "class.csv", "--column", "P", "--out", "f.csv"]
     assert main(export) == 0 and Path("f.csv").read_text().endswith("a,\n")
     if is_old_record:
@@ -159,21 +162,19 @@ def test_gradebook_finds_saved_marks_unless_an_old_export_did_not(judged, is_old
     rows = [f"a,{check},1\n" for check in unmarked(team)]
     Path("R/by-hand-2.csv").write_text("student,question,points\n" + "".join(rows))
     assert main(export) == 0
-    points = "" if is_old_record else points_text(team["points"] + len(rows))
+    points = points_text(team["points"] + len(rows))
     assert Path("f.csv").read_text().endswith(f"a,{points}\n")
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("marking", [1, 2])
-def test_the_summary_names_the_marking_and_the_new_one_warns_of_an_examples_service(judged, capsys, marking):
+def test_the_lecturer_is_warned_of_an_examples_service(judged, capsys):
     for service in ("poll", "numbers", "list"):
         new_project(Path("T", f"on-{service}"), service)
     for _ in range(2):  # the second time, from the journal
-        assert main(["project", "T", "--teams", "--seed", "s", "--out", "R", "--marking", str(marking)]) == 0
+        assert main(["project", "T", "--teams", "--seed", "s", "--out", "R"]) == 0
         said = capsys.readouterr()
-        assert ("Decide before you publish: on-numbers, on-poll chose" in said.err) == (marking == 2)
-        assert said.out.count("is reserved for the worked examples") == 2 * (marking == 2) and len(judged) == 3
-    assert f"follow marking scheme {marking}." in Path("R/summary.html").read_text("utf-8")
+        assert "Decide before you publish: on-numbers, on-poll chose" in said.err
+        assert said.out.count("is reserved for the worked examples") == 2 and len(judged) == 3
 
 
 @pytest.mark.slow
@@ -185,7 +186,7 @@ def test_a_change_of_the_lecturers_service_judges_only_its_teams_again(judged, m
         Path("T", name, "design.md").write_text(name)
     for more in ("", "", "# changed"):
         Path(file).write_text(Path(file).read_text() + more)
-        assert main(["project", "T", "--teams", "--marking=2", "--seed", "s", "--out", "R", "--service", file]) == 0
+        assert main(["project", "T", "--teams", "--seed", "s", "--out", "R", "--service", file]) == 0
     assert judged == ["auction", "list", "auction"]
 
 
@@ -194,10 +195,10 @@ def test_a_teams_own_report_stays(judged):
     new_project("mine", "tickets")
     Path("mine/tests.toml").unlink()
     for _ in range(2):
-        assert main(["project", "mine", "--marking=2"]) == 1
+        assert main(["project", "mine"]) == 1
     assert [path.name for path in Path("mine").glob("*.html")] == ["report.html"]
     Path("mine/report.html").write_text("ours")
-    assert main(["project", "mine", "--marking=2"]) == 1
+    assert main(["project", "mine"]) == 1
     assert Path("mine/report.html").read_text() == "ours" and Path("mine/dslab-report.html").exists()
 
 
@@ -208,7 +209,7 @@ def test_a_zip_that_differs_from_the_unpacked_project_is_named(judged, capsys):
     other = zipped(FILES | {"design.md": b"later"})
     write(Path("T"), {"a.zip": other, "b/b.zip": other, "c/c.zip": other, "d.zip": zipped(FILES, "d/"),
                       "d/data.zip": zipped({})})
-    assert main(["project", "T", "--teams", "--marking=2", "--seed", "s", "--out", "R"]) == 0
+    assert main(["project", "T", "--teams", "--seed", "s", "--out", "R"]) == 0
     lines = capsys.readouterr().out.splitlines()
     assert [line.split()[0] for line in lines if "a different version" in line] == ["a.zip", "b.zip", "c.zip"]
 
@@ -220,9 +221,10 @@ def test_a_zip_that_differs_from_the_unpacked_project_is_named(judged, capsys):
     ("def first(log: Log): ...", True), ("def first(log: 'Log' | None): ...", True),
     ("import heapq\nclass Server(Server):\n    def on_start(self): heapq.heapify_max([])", True)])
 def test_a_project_that_needs_a_newer_python_waits_for_a_total(tmp_path, monkeypatch, capsys, code, waits):
+    skip_search(monkeypatch)
     monkeypatch.chdir(tmp_path)
     write(Path("T/a"), FILES | {"service.py": FILES["service.py"] + code.encode()})
-    assert main(["project", "T", "--teams", "--marking=2", "--seed", "s", "--out", "R", "--allow-reduced"]) == 0
+    assert main(["project", "T", "--teams", "--seed", "s", "--out", "R", "--allow-reduced"]) == 0
     assert ("needs Python 3.14" in capsys.readouterr().out) == waits
     assert ("Not graded yet" in Path("R/students/a.html").read_text("utf-8")) == waits
     for mark, points in (("question,points\na,protocol,7", ""), ("new total\na,80", "80")):

@@ -8,8 +8,7 @@ from dslab.project.guarantees import FLOOR, broken_in
 from dslab.project.hosting import loaded_here
 from dslab.project.runs import simulated
 from dslab.project.team import read_team
-from tests.project.designs import STRONG_WITH_SETS, edited, with_other_answers
-from tests.project.markings import OFFERED
+from tests.project.designs import OFFERED, STRONG_WITH_SETS, edited, with_other_answers
 from tests.project.teams import WORKED
 
 

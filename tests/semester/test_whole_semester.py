@@ -11,6 +11,7 @@ import pytest
 
 from tests.marks import saved_rules
 from tests.places import ROOT
+from tests.project.short_search import shorten_search
 from tests.semester.whole import oracle, story
 from tests.semester.whole.joining import STORED, WAYS, check, join
 from tests.semester.whole.platforms import PLATFORMS
@@ -32,7 +33,8 @@ def old_tasks():
 @pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
 @pytest.mark.usefixtures("one_grader")
 @pytest.mark.parametrize("name", PLATFORMS)
-def test_a_whole_semester(tmp_path, name):
+def test_a_whole_semester(tmp_path, name, monkeypatch):
+    shorten_search(monkeypatch, runs=1)
     tasks = Teaching(tmp_path, PLATFORMS[name], dslab, ROOT).everything()
     assert tasks["Build"]["pages"] and tasks["Midterm"]["problems"] and tasks["Final"]["problems"]
     for way in WAYS:

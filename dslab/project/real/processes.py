@@ -25,7 +25,7 @@ def as_processes(server: type[Node], brief: Brief, scenario: Scenario) -> Run:
                 time.sleep(max(0.0, action.pop("at") - running.elapsed) / 1000)  # faults come at their times
                 if action:
                     getattr(running, action.pop("do"))(**action)
-            if scenario.erratum and (run := Run(scenario, system, running.trace())).unanswered:
+            if (run := Run(scenario, system, running.trace())).unanswered:
                 return _with_overtime(run, running.trace)
     except NodeError as error:
         return Run(scenario, system, running.trace(), str(error))

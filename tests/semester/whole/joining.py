@@ -50,7 +50,8 @@ def beside_the_sheet(home, team):
     """The rubric's points of a team that has no rows for them: 38b0abc wrote none for code that does not run."""
     if any(team.lower() in row["student"].lower() for row in read_table(home / "reports" / "Project" / "by-hand.csv")):
         return 0
-    return sum(story.mark_for(list(story.PROJECTS).index(team), *row) for row in enumerate(story.RUBRIC.values()))
+    number = list(story.PROJECTS).index(team)
+    return sum(story.mark_for(number, *row) for row in enumerate(story.OLD_RUBRIC.values()))
 
 
 def join(dslab, home, platform, tasks, way):

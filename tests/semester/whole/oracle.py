@@ -36,7 +36,8 @@ def exam(student, work, task):
 
 def project(student, work, task):
     points = Fraction(str(task["automatic"][student.team]))
-    points += marked(list(story.PROJECTS).index(student.team), story.RUBRIC.values(), 0)
+    rubric = task.get("rubric", story.OLD_RUBRIC)  # the stored task has none
+    points += marked(list(story.PROJECTS).index(student.team), rubric.values(), 0)
     return points + (story.DEFENCE[1] if student == story.DEFENCE[0] else 0), 100
 
 

@@ -60,7 +60,9 @@ RIGHT = {
 }
 BUILDERS = (CLEO,)  # the others hand in their written pages alone
 PROJECTS = {"Owls": "fair", "Larks": "weak", "Wrens": None}  # a worked project, or code that does not compile
-RUBRIC = {"needs": 4, "protocol": 8, "alternatives": 4, "failures": 8, "measurements": 4, "operation": 4, "defence": 8}
+OLD_RUBRIC = {"needs": 4, "protocol": 8, "alternatives": 4, "failures": 8, "measurements": 4, "operation": 4,
+              "defence": 8}  # that of 38b0abc
+RUBRIC = OLD_RUBRIC | {"failing-run": 10}
 
 
 def enrolled(work):

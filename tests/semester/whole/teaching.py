@@ -157,7 +157,6 @@ class Teaching:
         for team, example in story.PROJECTS.items():
             folder = self.course / "notebooks" / "data" / "projects" / (example or "weak")
             own = {name: (folder / name).read_text("utf-8") for name in ("claims.toml", "design.md", "service.py")}
-            own["claims.toml"] = own["claims.toml"].replace("marking = 3", "marking = 2")  # as the story's rubric
             own |= {} if example else {"service.py": "class Server(:\n"}
             files[self.platform.team_file(team)] = write_zip(io.BytesIO(), own).getvalue()
         teams = self.download("Project", files)
@@ -165,13 +164,13 @@ class Teaching:
             teams = teams.with_suffix("")
             for place, content in files.items():
                 zipfile.ZipFile(io.BytesIO(content)).extractall(teams / place.split("/")[0].removesuffix(".zip"))
-        marking = [] if self.is_old else ["--marking", 2]
-        self.dslab("project", teams, "--teams", *marking, "--seed", 5, "--out", self.reports("Project"))
+        self.dslab("project", teams, "--teams", "--seed", 5, "--out", self.reports("Project"))
         self.mark("Project", lambda row: story.mark_for(
             list(story.PROJECTS).index(team_in(row["student"])), list(story.RUBRIC).index(row["question"]),
             story.RUBRIC[row["question"]]))
         results = read_json(self.reports("Project") / "results.json")["hand_ins"]
-        return {"automatic": {team_in(one["name"]): one["points"] for one in results}}
+        return {"automatic": {team_in(one["name"]): one["points"] for one in results},
+                "rubric": story.OLD_RUBRIC if self.is_old else story.RUBRIC}
 
 
 def team_in(name):

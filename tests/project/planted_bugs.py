@@ -1,17 +1,19 @@
-"""The planted bugs of marking 2: copies of the reference design with one mistake each, of which a seed draws some.
-
-A docstring is the sentence that a team reads. A new bug needs a witness in tests/project/witnesses.toml.
-"""
+"""Copies of the reference design with one mistake each, which the safety runs must catch."""
 
 from __future__ import annotations
 
-from random import Random
-
+from dslab.project.briefs import READ
 from dslab.project.reference import Reference
 from dslab.protocols.raft import protocol as raft
-from dslab.sim import ClientRequest
+from dslab.sim import ClientReply, ClientRequest
 
-DRAWN_OF_A_FAMILY = 2
+
+def reads_alone(server: Reference, sender: str, m: ClientRequest) -> bool:
+    """Answers a read from the leader's own state, once an entry of its term is committed. Returns whether it did."""
+    if server.role != "leader" or m.command != READ or server.term_at(server.commit_index) != server.term:
+        return False
+    server.send(sender, ClientReply(m.number, True, server.brief.run(server.store, sender, READ)))
+    return True
 
 
 class ForgetsItsVote(Reference):
@@ -61,7 +63,7 @@ class KeepsConflicts(Reference):
     """A follower appends what lies beyond its log, and never replaces an entry."""
 
     def append(self, m: raft.AppendEntries) -> None:
-        self.log += m.entries[self.last_index - m.prev_index:]
+        self.log += m.entries[self.last_index - m.prev_index :]
 
 
 class CommitsOldTerms(Reference):
@@ -107,7 +109,7 @@ class OnlyAppendsToItsDisk(Reference):
         super().on_start()
         while self.old:
             place, entry = self.old.pop()
-            self.log[place:place + 1] = [entry]
+            self.log[place : place + 1] = [entry]
 
     def append(self, m: raft.AppendEntries) -> None:
         before = list(self.log)
@@ -150,7 +152,7 @@ class LeaseFromArrival(Reference):
         self.leased = False
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
-        if not (self.leased and self.reads_alone(sender, m)):
+        if not (self.leased and reads_alone(self, sender, m)):
             super().on_client_request(sender, m)
 
 
@@ -179,19 +181,85 @@ class RemembersLostRequests(Reference):
         super().on_client_request(sender, m)
 
 
-FAMILIES: dict[str, tuple[type[Reference], ...]] = {
-    "Elections": (FreesItsVote, CountsOldVotes, StaysLeader),
-    "Logs": (ComparesWhatIsCommitted, KeepsConflicts, OnlyAppendsToItsDisk),
-    "Commitment": (CommitsOldTerms, ReplyCountsForAll, ReportsItsWholeLog),
-    "Restarts": (ForgetsItsVote, ForgetsItsTerm, RewritesItsLog),
-    "Clients": (LeaseFromArrival, WaitsForTheOldEntry, RemembersLostRequests),
-}
-GRADED = tuple(bug for family in FAMILIES.values() for bug in family)
+class TrustsItsLease(Reference):
+    """The leader answers reads alone for 100 ms after a follower's reply, by a clock that can be set back."""
+
+    def on_start(self) -> None:
+        super().on_start()
+        self.heard = float("-inf")
+
+    def on_appended(self, sender: str, m: raft.Appended) -> None:
+        self.heard = self.now
+        super().on_appended(sender, m)
+
+    def on_client_request(self, sender: str, m: ClientRequest) -> None:
+        if not (self.now < self.heard + 100 and reads_alone(self, sender, m)):
+            super().on_client_request(sender, m)
 
 
-def drawn(seed: str) -> tuple[type[Reference], ...]:
-    """The bugs that earn points: equally many of each family, so that no draw favours one kind of test."""
-    random = Random(f"project/bugs/{seed}")
-    chosen = {bug for family in FAMILIES.values()
-              for bug in sorted(family, key=lambda _: random.random())[:DRAWN_OF_A_FAMILY]}
-    return tuple(bug for bug in GRADED if bug in chosen)
+class GoesOnAlone(Reference):
+    """A leader that has heard no follower for two seconds commits by itself."""
+
+    def on_appended(self, sender: str, m: raft.Appended) -> None:
+        self.set_timer("alone", after=2_000)
+        super().on_appended(sender, m)
+
+    def on_alone_timeout(self) -> None:
+        if self.role == "leader":
+            self.commit_up_to(self.last_index)
+            self.set_timer("alone", after=50)
+
+
+class ForgetsItsLog(Reference):
+    """The log is only in memory."""
+
+    durable = {"term": 0, "voted_for": None}
+
+    def on_start(self) -> None:
+        super().on_start()
+        self.log = []
+
+
+class VotesForAnyLog(Reference):
+    """A voter does not compare logs."""
+
+    def up_to_date(self, m: raft.RequestVote) -> bool:
+        return True
+
+
+class ElectedByItself(Reference):
+    """A server that has lost eight elections in a row takes over without votes."""
+
+    def on_start(self) -> None:
+        super().on_start()
+        self.attempts = 0
+
+    def on_election_timeout(self) -> None:
+        self.attempts = self.attempts + 1 if self.role == "candidate" else 1
+        super().on_election_timeout()
+        if self.attempts > 8:
+            self.become_leader()
+
+
+BUGS = (
+    FreesItsVote,
+    CountsOldVotes,
+    StaysLeader,
+    ComparesWhatIsCommitted,
+    KeepsConflicts,
+    OnlyAppendsToItsDisk,
+    CommitsOldTerms,
+    ReplyCountsForAll,
+    ReportsItsWholeLog,
+    ForgetsItsVote,
+    ForgetsItsTerm,
+    RewritesItsLog,
+    LeaseFromArrival,
+    WaitsForTheOldEntry,
+    RemembersLostRequests,
+    ForgetsItsLog,
+    VotesForAnyLog,
+    GoesOnAlone,
+    ElectedByItself,
+    TrustsItsLease,
+)
