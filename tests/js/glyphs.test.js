@@ -13,14 +13,16 @@ function traceOf(run) {
 const at = (trace, us) => trace.frameAt(trace.eventAt(us), us);
 const view = (trace, frame, id) => glyphs.nodeView(frame.nodes.get(id), frame, trace, trace.spec);
 
-test("a candidate's name tells its tally, and a decision stays in the picture only briefly", () => {
+test("a candidate's name tells its tally, and an election's result stays in the picture until there is news", () => {
   const trace = traceOf(electionRun());
   const { name, ring } = view(trace, at(trace, 1_421_000), "n3");
   assert.equal(ring, "candidate");
   assert.equal(name, "n3, candidate, term 4, for term 4: 2 votes (n3, n2), needs 3");
   const won = trace.events.tallies.findLastIndex((tallies) => tallies?.[0].status === "reached");
   const statusAfter = (us) => view(trace, at(trace, trace.time(won) + us), trace.node(won)).tally?.status;
-  assert.deepEqual([statusAfter(0), statusAfter(200_000)], ["reached", undefined]);
+  assert.deepEqual([statusAfter(0), statusAfter(150_000)], ["reached", "reached"], "heartbeats are no news");
+  assert.equal(trace.kind(trace.n - 1), "restart");
+  assert.equal(view(trace, trace.frameAt(trace.n - 1), trace.node(won)).tally, null);
 });
 
 test("followers say whom they voted for only while that server stands", () => {

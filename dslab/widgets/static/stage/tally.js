@@ -2,6 +2,7 @@
 // dslab/view/tallies.py does the counting.
 
 import { s, setAttrs } from "../shared/format.js";
+import { latestNewsUs } from "../time/pace.js";
 import { NODE, fix } from "./geometry.js";
 import { boldCaptionWidth, captionWidth } from "./labelboxes.js";
 /** @import { Box, Place, Scene } from "./types.js" */
@@ -20,7 +21,7 @@ import { boldCaptionWidth, captionWidth } from "./labelboxes.js";
 /** @typedef {Pick<Scene, "layout" | "views">} TallyScene */
 /** @typedef {{width: number, obstacles: Box[]}} Surroundings */
 
-const TALLY_LINGER_US = 100_000; // how long a decision stays in the picture
+const TALLY_LINGER_US = 100_000; // how long a decision stays in the picture, at least
 const SEAT = { height: 17, gap: 2, padding: 5, most: 7 };
 const LANE_SEAT_HEIGHT = 14;
 const TOOLS = { left: 216, right: 112, bottom: 39 }; // the buttons in the upper corners
@@ -53,7 +54,11 @@ export function tallyAt(trace, id, event, asking, subject) {
   const isWanted = ({ noun, about }) => subject === null || !NUMBERED_NOUNS.includes(noun) || about === `#${subject}`;
   const latest = changes.findLast((i) => i <= event && (!column[i].length || column[i].some(isWanted)));
   if (latest === undefined) return null;
-  const isRecent = trace.time(event) - trace.time(latest) <= TALLY_LINGER_US;
+  // Play hurries through the heartbeats after an election, so its result ages only when there is news. Other counts
+  // age with the clock, because three "copies" would soon contradict the five logs that hold the entry.
+  const isElection = column[latest].every(({ noun }) => noun === "votes");
+  const nowUs = isElection ? latestNewsUs(trace, trace.time(event)) : trace.time(event);
+  const isRecent = nowUs - trace.time(latest) <= TALLY_LINGER_US;
   /** @type {Tally[]} */
   const shown = column[latest].filter((tally) => isWanted(tally) && (isRecent || tally.status === "waiting"));
   // A phase that has just ended says more than the next one, as long as that has counted nobody.
