@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import argparse
 import re
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from importlib import import_module
 from unittest.mock import patch
 
 from dslab.commands.main import HANDED_OVER, build_parser
+
+Row = tuple[str, str]
 
 # An argument sends these commands to another parser: the heading of that form, and its module.
 SECOND_FORMS = {
@@ -62,16 +65,20 @@ def page() -> str:
     return "\n\n".join([INTRODUCTION, _table("command", contents), *sections]) + "\n"
 
 
-def section(heading: str, parser: argparse.ArgumentParser, summary: str = "") -> Iterator[str]:
-    """Yield the blocks of Markdown for a command and its subcommands."""
-    actions = [action for action in parser._actions if action.dest != "help" and action.help != argparse.SUPPRESS]
+def section(heading: str, parser: argparse.ArgumentParser, summary: str = "",
+            said_above: Collection[Row | str] = ()) -> Iterator[str]:
+    """Yield the blocks of Markdown for a command and its subcommands.
+
+    Args:
+        said_above: the rows and closing notes that the parent command's section states for its subcommands.
+    """
+    actions = _shown_actions(parser)
+    shared_rows, shared_notes = _shared_by([child for _, _, child in subcommands(parser)])
     yield heading
     if description := parser.description or summary:
         yield _escape(description[0].upper() + description[1:].rstrip(".\n") + ".")
     yield f"    {_usage(parser, actions)}"
-    rows = [(f"`{_spelling(action, action.option_strings)}`", _meaning(action))
-            for action in actions if action.nargs != argparse.PARSER]
-    if rows:
+    if rows := [row for row in _rows(parser) if row not in said_above and row not in shared_rows]:
         yield _table("argument", rows)
     for group in parser._mutually_exclusive_groups:
         *others, last = [f"`{''.join(action.option_strings[-1:]) or action.metavar}`"
@@ -79,10 +86,31 @@ def section(heading: str, parser: argparse.ArgumentParser, summary: str = "") ->
         if others:
             rule = "must pass exactly" if group.required else "may pass at most"
             yield f"You {rule} one of the options {', '.join(others)} and {last}."
-    if parser.epilog:
+    if parser.epilog and parser.epilog not in said_above:
         yield _escape(parser.epilog)
+    if shared_rows:
+        yield _table("argument of every subcommand", shared_rows)
+    yield from map(_escape, shared_notes)
     for name, child_summary, child in subcommands(parser):
-        yield from section(f"#{heading} {name}", child, child_summary)
+        yield from section(f"#{heading} {name}", child, child_summary, said_above=[*shared_rows, *shared_notes])
+
+
+def _shown_actions(parser: argparse.ArgumentParser) -> list[argparse.Action]:
+    return [action for action in parser._actions if action.dest != "help" and action.help != argparse.SUPPRESS]
+
+
+def _rows(parser: argparse.ArgumentParser) -> list[Row]:
+    arguments = [action for action in _shown_actions(parser) if action.nargs != argparse.PARSER]
+    return [(f"`{_spelling(action, action.option_strings)}`", _meaning(action)) for action in arguments]
+
+
+def _shared_by(parsers: list[argparse.ArgumentParser]) -> tuple[list[Row], list[str]]:
+    """Return the rows that all these subcommands have, and the closing notes that several of them have."""
+    row_counts = Counter(row for parser in parsers for row in _rows(parser))
+    note_counts = Counter(parser.epilog for parser in parsers if parser.epilog)
+    rows = [row for row, count in row_counts.items() if count == len(parsers)]
+    notes = [note for note, count in note_counts.items() if count > 1]
+    return rows, notes
 
 
 def _usage(parser: argparse.ArgumentParser, actions: list[argparse.Action]) -> str:
@@ -123,6 +151,6 @@ def _escape(text: str) -> str:
     return re.sub(r"(`[^`]*`)|[*<\\]", lambda match: match[1] or "\\" + match[0], " ".join(text.split()))
 
 
-def _table(subject: str, rows: list[tuple[str, str]]) -> str:
+def _table(subject: str, rows: list[Row]) -> str:
     lines = ["| " + " | ".join(cell.replace("|", r"\|") for cell in row) + " |" for row in rows]
     return "\n".join([f"| {subject} | meaning |", "|---|---|", *lines])
