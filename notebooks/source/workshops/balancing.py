@@ -171,8 +171,8 @@ print(theory.beside_the_formula(pick))
 # ### In short
 #
 # When load reports are old, balancers that all pick the least loaded server send their requests to the same one, which
-# is called *herding*. A random choice avoids herding but ignores the loads. Comparing a small random sample keeps most
-# of both advantages, and the second choice gains far more than any further one.
+# is called *herding*. A random choice avoids herding but ignores the loads. Comparing a small random sample can beat
+# both policies, and the second choice gains far more than any further one.
 
 # %% [markdown] name="news-reading" tags=["reading"]
 # ### Reading
@@ -518,9 +518,9 @@ dslab.compare_rules(rules, rate=60, slow_ms=40, seconds=15)
 # ### In short
 #
 # A deep health check finds a server that has lost its database, but if the database itself fails, the check removes
-# every server at once. A balancer should therefore *fail open*: when too few servers pass, it also uses those that
-# answer but fail the check. A slow server can pass both kinds of check, so the policy should also take into account how
-# busy each server is.
+# every server at once. A balancer should therefore *fail open*, which means using servers that have failed the check
+# when too few pass it. Because a slow server can still pass, the policy should also take into account how busy each
+# server is.
 
 # %% [markdown] name="health-reading" tags=["reading"]
 # ### Reading

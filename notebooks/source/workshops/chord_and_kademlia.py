@@ -177,7 +177,7 @@ lookup = [{"at": 60, "do": "request", "command": "#62", "to": "n1"}]
 Lab(chord.steps.routing(closest_preceding_node, 16), schedule=lookup, until=400, start=58, tab="Lookup",
     title="Your lookups")
 
-# %% [markdown] name="fingers-in-short" tags=["explain"]
+# %% [markdown] name="fingers-summary" tags=["reflect"]
 # ### In short
 #
 # With correct fingers, each hop at least halves the distance to the key's predecessor, so a lookup needs few hops even
@@ -429,7 +429,7 @@ dslab.verify("chord-stabilize", Mending, dslab.chord.steps.stabilizing, like=dsl
 joins = [{"at": 300, "do": "join", "node": name, "to": "n6"} for name in ("n2", "n3", "n4")]
 Lab(chord.steps.stabilizing(Mending, 8), schedule=joins, until=5_000, start=290, title="Your ring")
 
-# %% [markdown] name="churn-in-short" tags=["explain"]
+# %% [markdown] name="churn-summary" tags=["reflect"]
 # ### In short
 #
 # Each server regularly asks its successor about its neighbours and then notifies it, which is enough to fit new servers
@@ -695,7 +695,7 @@ dslab.judge_runs("find-the-missing-check", Checking, dslab.chord.checking, seeds
 # %% name="chord-repairs-source" tags=["play"] done=["had('crash', 'n2') and n3.predecessor == 'n1'"] fold=true targets=["*Play*"]
 Lab(chord.cases.three(Checking), schedule=chord.cases.GONE_BETWEEN.schedule, until=4_000, start=255, title="Your check")
 
-# %% [markdown] name="mends-in-short" tags=["explain"]
+# %% [markdown] name="mends-summary" tags=["reflect"]
 # ### In short
 #
 # Under the rules of 2001, a single crash can break a ring of three servers forever. Our servers therefore check their
@@ -933,7 +933,7 @@ lab.crash("n16", at=40)
 lab.request("#200", to="n1", at=50)
 lab
 
-# %% [markdown] name="kademlia-in-short" tags=["explain"]
+# %% [markdown] name="kademlia-summary" tags=["reflect"]
 # ### In short
 #
 # Kademlia stores each key on the k servers that are nearest to it by XOR distance. Servers fill their buckets from the

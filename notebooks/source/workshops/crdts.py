@@ -305,7 +305,7 @@ from dslab.protocols import crdt
 # The simplest merge keeps everything that is on either list. This is the *union* of two sets, and it obeys all three
 # merge laws.
 #
-# When the lab opens, both replicas have milk. Press *Request* and *Send* to remove the milk at n1. Does it stay away?
+# When the lab opens, both replicas have milk. Press *Request* and *Send* to remove the milk at n1. Is it gone for good?
 
 # %% name="list-break" tags=["play"] done=["did('request', 'remove milk') then count('milk' in value) == 1 then count('milk' in value) == 2"] fold=true targets=["*Request*"]
 Lab(crdt.cluster(2, server=crdt.variants.TakesOut, latency=10, gossip=(200, 200)), schedule=crdt.cases.BOTH_HAVE_MILK,
@@ -796,9 +796,10 @@ print(crdt.stock_steps.busy_day(my_share, orders))
 # %% [markdown] name="stock-summary" tags=["reflect"]
 # ### In short
 #
-# A correct merge does not preserve an invariant such as "the stock never falls below zero". A bounded counter preserves
-# it by dividing the rights in advance, but may turn a customer away while another replica still has stock. Replicas
-# that send operations instead of states must apply each one exactly once, and a set also needs causal delivery.
+# Even a correct merge can violate an invariant such as "the stock never falls below zero". A bounded counter preserves
+# this invariant by dividing the rights to sell in advance, but it may turn a customer away while another replica still
+# has stock. Replicas that send operations instead of states must apply each one exactly once, and a set also needs
+# causal delivery.
 
 # %% [markdown] name="stock-reading" tags=["reading"]
 # ### Reading
@@ -1016,7 +1017,7 @@ Lab(text_steps.editors(read_text, "tea"), schedule=offline(ana, ben), until=300,
 # %% [markdown] name="text-offline-answer" tags=["play"]
 # <details><summary>Why do the words stay intact?</summary>
 #
-# Both laptops show "teapotcup". The order is determined by the tags of the two first letters, p and c. Each later
+# Both laptops show "teapotcup". The order is determined by the tags of the words' first letters, p and c. Each later
 # letter follows the one typed just before it, so it stays with its word. This holds only for words typed from left to
 # right.
 #

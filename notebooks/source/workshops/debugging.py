@@ -156,13 +156,13 @@ dslab.lessons.debugging.judge.judge_repair("sold-twice", Office)
 #    first differ where you expect?
 # 3. Run the check again. It includes another run, which your repair must also pass.
 
-# %% [markdown] name="seats-summary" tags=["explain"]
+# %% [markdown] name="seats-summary" tags=["reflect"]
 # ### In short
 #
-# Moving backwards through a recorded run is called *time-travel debugging*. Start at the event that violates the safety
-# property. Trace each wrong message to its sender and each wrong value to its last write. Stop where the code takes
-# correct values and produces a wrong one. If the last write was correct at the time, look for a later write that is
-# missing.
+# In *time-travel debugging*, you move backwards through a recorded run, starting at the event that violates the safety
+# property. Trace each wrong message to its sender and each wrong value to its last write, until you reach code that
+# takes correct values and produces a wrong one. If the last write was correct at the time, look for a later write that
+# is missing.
 
 # %% [markdown] name="seats-reading" tags=["reading"]
 # ### Reading
@@ -351,11 +351,14 @@ def test_a_waiting_photo_is_handed_over():
 test_a_waiting_photo_is_handed_over()
 print("The test passes.")
 
-# %% [markdown] name="stuck-summary" tags=["explain"]
+# %% [markdown] name="stuck-liveness" tags=["explain"]
+# The dispatcher's check expects that every request is eventually answered, which is a *liveness* property. No finite
+# run violates it, because the answer could still come later, so the check gives up after a while.
+
+# %% [markdown] name="stuck-summary" tags=["reflect"]
 # ### In short
 #
-# "Every request is eventually answered" is a *liveness* property. No finite run violates it, because the answer could
-# still come later, so our check gives up after a while. Work forwards through the stages until you reach the first
+# A liveness bug leaves no wrong value to trace back, so work forwards through the stages until you reach the first
 # missing one. Find the condition that kept this stage's code from running, and then ask which line should have made
 # that condition true. Keep a small test that will tell you if the bug returns.
 

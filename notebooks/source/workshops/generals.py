@@ -217,12 +217,12 @@ dslab.judge_generated("follow-the-majority", decide, dslab.generals.deciding.SPE
 # %% name="generals-own" tags=["experiment"]
 print(generals.deciding.try_every_lie(yours_or("decide", None), sizes=[3, 4]))
 
-# %% [markdown] name="generals-in-short" tags=["explain"]
+# %% [markdown] name="generals-summary" tags=["reflect"]
 # ### In short
 #
 # Without signatures, three generals can't tolerate a faulty one, because a lieutenant can't tell which of the other two
-# is lying. Four can, if the lieutenants compare what they have heard, and in general f faulty generals require 3f + 1
-# in total. Signatures remove this bound in a synchronous system, but not in a partially synchronous one.
+# is lying. Four can, if the lieutenants compare what they have heard, and it takes 3f + 1 generals to tolerate f faulty
+# ones. Signatures remove this bound in a synchronous system, but not in a partially synchronous one.
 
 # %% [markdown] name="generals-reading" tags=["reading"]
 # ### Reading

@@ -240,7 +240,7 @@ dslab.judge_tree("build-a-tree", EchoServer, dslab.flooding.cluster, dslab.flood
 # message takes between 5 and 30 ms. `seed` determines these delays.
 #
 # 1. Press play and watch the echoes travel back until the root is done.
-# 2. Change `seed`, run the cell again and press play. Can you find a seed with which n4's parent is n3?
+# 2. Change `seed`, run the cell again and press play. Can you find a seed for which n4's parent is n3?
 # 3. Go back in the run, click a message, and choose *Drop*. Does the root still finish?
 
 # %% name="tree-own" tags=["play"] done=["n0.done", "n4.parent == 'n3'", "did('drop') then end"]
@@ -251,6 +251,7 @@ Lab(flooding.cluster(grid, server=EchoServer, latency=(5, 30)), seed=1, until=40
 # <details><summary>What happened?</summary>
 #
 # A different seed can produce a different tree, because each server takes the sender of its first wave as its parent.
+# With seed 3, for example, n4's parent is n3.
 #
 # If you drop a message, the root does not finish. One server waits forever for the missing message and never sends its
 # echo, which leaves its parent waiting too, and so on up to the root.
@@ -461,9 +462,9 @@ crash(chosen or [])
 # %% [markdown] name="split-summary" tags=["reflect"]
 # ### In short
 #
-# A network's connectivity is the smallest number of servers that must crash to split it, which can be lower than any
-# server's number of neighbours. Servers in one failure domain crash together, so even fewer failures may be enough. To
-# make a split harder, put the paths that back each other up into different failure domains.
+# A network's connectivity is the smallest number of servers that must crash to split it, and it can be low even if
+# every server has many neighbours. Servers in one failure domain crash together, so even fewer failures may be enough.
+# To make a split harder, put the paths that back each other up into different failure domains.
 
 # %% [markdown] name="split-reading" tags=["reading"]
 # ### Reading

@@ -422,7 +422,7 @@ Lab(paxos.cases.stage(acceptor=MyAcceptor), seed=case.seed, schedule=case.schedu
 #
 # </details>
 
-# %% [markdown] name="acceptor-in-short" tags=["explain"]
+# %% [markdown] name="acceptor-summary" tags=["reflect"]
 # ### In short
 #
 # An acceptor refuses ballots below its promise, and reports its last accepted proposal so that a proposer can adopt the
@@ -616,12 +616,12 @@ print(flexible.worst_run(promises=4, accepts=2))
 #
 # </details>
 
-# %% [markdown] name="hasty-in-short" tags=["explain"]
+# %% [markdown] name="hasty-summary" tags=["reflect"]
 # ### In short
 #
-# A proposer relies on its promises to rule out all lower ballots, so an acceptor that breaks a promise can let a second
-# value be chosen. The quorums need not be majorities. Paxos stays safe as long as every phase 1 quorum has an acceptor
-# in common with every phase 2 quorum.
+# A proposer relies on the acceptors' promises to stop lower ballots, so an acceptor that breaks a promise can let a
+# second value be chosen. Paxos does not need its quorums to be majorities. It stays safe as long as every phase 1
+# quorum has an acceptor in common with every phase 2 quorum.
 
 # %% [markdown] name="hasty-reading" tags=["reading"]
 # ### Reading
@@ -840,12 +840,13 @@ show_finding(multi_paxos.gaps.at_work(yours_or("take_over", None)))
 #
 # </details>
 
-# %% [markdown] name="multi-paxos-in-short" tags=["explain"]
+# %% [markdown] name="multi-paxos-summary" tags=["reflect"]
 # ### In short
 #
-# A Multi-Paxos leader runs phase 1 once for all future slots, so each command needs only phase 2. Servers must execute
-# the slots in order to stay identical, which means that a single gap blocks every later command. A new leader therefore
-# keeps each command that may have been chosen in its slot, and fills the remaining gaps with no-ops.
+# A Multi-Paxos leader runs phase 1 once for all future slots, so each command needs only phase 2. Servers stay
+# identical only if they execute the slots in order, so a single gap blocks every later command. If a command may
+# already have been chosen, a new leader proposes it again in the same slot, and it fills the remaining gaps with
+# no-ops.
 
 # %% [markdown] name="multi-paxos-reading" tags=["reading"]
 # ### Reading
@@ -1043,12 +1044,13 @@ dslab.judge_search("keep-them-undecided", delays, dslab.paxos.undecided.attempts
 # %% name="flp-own" tags=["play"] done=["delivered('Accept') and not any(accepted_value != none)", ""] targets=["*Play*", ""]
 show_finding(paxos.undecided.at_work(yours_or("delays", None), wait=100, chance=0))
 
-# %% [markdown] name="flp-in-short" tags=["explain"]
+# %% [markdown] name="flp-summary" tags=["reflect"]
 # ### In short
 #
-# Delays alone can keep Paxos from ever choosing a value, but they can't make it choose two. Random waits usually end a
-# duel between proposers, provided that messages are fast enough. Ben-Or's protocol tosses coins instead, and it decides
-# with probability 1 however slow the messages are, as long as they all arrive and a majority keeps running.
+# As FLP predicts, delays alone can keep Paxos from ever choosing a value, although they can't make it choose two.
+# Random waits usually end a duel between proposers, provided that messages are fast enough. Ben-Or's protocol tosses
+# coins instead, and it decides with probability 1 however slow the messages are, as long as they all arrive and a
+# majority keeps running.
 
 # %% [markdown] name="flp-reading" tags=["reading"]
 # ### Reading

@@ -336,7 +336,7 @@ Lab(quorum.steps.writing(Writing, 3, clients=2), schedule=quorum.steps_cases.SAM
 #
 # A write first asks R replicas for their versions, and then stores its value with a higher version on W replicas. As
 # long as R + W > N, that version is higher than that of every finished write, which clocks can't guarantee. No two
-# writes share a version, so the replicas agree on which is newer, whatever the order in which they arrive.
+# writes share a version, so the replicas agree on which is newer even if they receive the writes in different orders.
 
 # %% [markdown] name="versions-reading" tags=["reading"]
 # ### Reading
@@ -848,8 +848,8 @@ Lab(abd.cluster(3, clients=2, server=quorum.variants.Volatile), until=400, start
 # In the next lab, the replicas keep their values and versions on disk but do not remember which requests they have
 # worked on.
 #
-# A client that gets no reply resends its request to the same replica, the request's *coordinator*. Make your
-# prediction, then press play. The *Operations* tab shows what each client received.
+# A client that gets no reply resends its request to the same replica, the request's *coordinator*. The clients' results
+# appear in the *Operations* tab. Make your prediction, then press play.
 
 # %% name="restart-predict" tags=["predict"] fold=true
 case = quorum.steps_cases.ASKED_AGAIN
@@ -973,15 +973,16 @@ dslab.verify("quorum-restart", Restarting, dslab.quorum.steps.restarting, like=d
 # Three of your replicas now serve two clients. For about a second, links fail and replicas crash and restart at random.
 #
 # 1. Press play and watch the *Operations* tab until the faults end, after about 0.9 s.
-# 2. Click a replica and choose *Crash*. Then click it again and choose *Restart*. Does it still hold its values?
+# 2. When the faults have ended, click a replica and choose *Crash*. Then click it again and choose *Restart*. Does it
+#    still hold its values?
 # 3. Try to break the store, for example by clicking a message and choosing *Drop*. You can make clients wait, but the
 #    "Linearizable" property should hold as long as no disk is erased.
 
 # %% name="restart-own" tags=["play"] done=["had('heal' where at >= 920) then wait 30", "did('crash' where at > 920) then did('restart' where at > 920) then wait 20", ""] targets=["*Play*", "", ""]
 storm = quorum.storms.storm(seed=17, clients=2)  # another seed gives other faults
 
-Lab(quorum.steps.restarting(Restarting, 3, clients=2), seed=storm.seed, schedule=storm.schedule, until=storm.until,
-    properties=[linearizable()], picture="Cluster", tab="Operations", title="Your store")
+Lab(quorum.steps.restarting(Restarting, 3, clients=storm.clients), seed=storm.seed, schedule=storm.schedule,
+    until=storm.until, properties=[linearizable()], picture="Cluster", tab="Operations", title="Your store")
 
 # %% [markdown] name="restart-own-answer" tags=["play"]
 # Does `counter` have to be durable?

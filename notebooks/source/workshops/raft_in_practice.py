@@ -154,7 +154,7 @@ dslab.judge_schedule("raft-break-it", my_schedule, dslab.raft.cluster(3, server=
 # %% [markdown] name="deleting-summary" tags=["reflect"]
 # ### In short
 #
-# Messages can overtake each other, so an `AppendEntries` may be older than the log that receives it. A follower must
+# Messages can overtake each other, so a follower may receive an old `AppendEntries` after a newer one. It must
 # therefore delete entries only at a conflict. Otherwise, it may delete a copy that the leader has already counted, and
 # a later leader may lack a committed entry.
 
@@ -547,8 +547,9 @@ Lab(raft.practice.changing(rule, 5), seed=case.seed, schedule=only_the_change, u
 # ### In short
 #
 # Servers learn of a new configuration at different times, so an old majority and a new one could each decide on their
-# own. The two always overlap if only one server is added or removed, but not if a server is replaced. Joint consensus
-# makes any change safe, because it passes through a configuration in which every decision needs both majorities.
+# own. The two always overlap if only one server is added or removed at a time, but they need not if a server is
+# replaced. Joint consensus makes any change safe, because it passes through a configuration in which every decision
+# needs both majorities.
 
 # %% [markdown] name="members-reading" tags=["reading"]
 # ### Reading

@@ -221,7 +221,7 @@ lab
 #
 # </details>
 
-# %% [markdown] name="rack-in-short" tags=["explain"]
+# %% [markdown] name="rack-summary" tags=["reflect"]
 # ### In short
 #
 # Replicas protect a key only if they don't fail together. A ring knows only about positions, so neighbouring servers
@@ -451,7 +451,7 @@ print(consistent_hashing.shares.measure(place_keys, limit=33))
 #
 # </details>
 
-# %% [markdown] name="shares-in-short" tags=["explain"]
+# %% [markdown] name="shares-summary" tags=["reflect"]
 # ### In short
 #
 # With one point per server, the shares on a ring are very uneven. Virtual nodes make even shares more likely, at the

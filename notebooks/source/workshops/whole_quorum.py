@@ -516,10 +516,10 @@ with contextlib.suppress(KeyboardInterrupt), start(cluster(Store, nodes=3, clien
 # %% [markdown] name="whole-quorum-summary" tags=["reflect"]
 # ### In short
 #
-# In ABD, a request first learns the newest version from a majority, and replies only once a majority has stored the
-# value that it writes or returns. Because any two majorities overlap, the store is linearizable without a leader. This
-# holds only if servers save a value before acknowledging it, and if neither versions nor the names of rounds repeat,
-# even after a restart.
+# In ABD, a request first learns the newest version from a majority, and its reply is sent only once a majority has
+# stored the value that it writes or returns. Because any two majorities overlap, the store is linearizable without a
+# leader. For this to survive restarts, a server must save a value before acknowledging it, and must not mistake a late
+# answer for a current one.
 
 # %% [markdown] name="whole-quorum-reading" tags=["reading"]
 # ### Reading

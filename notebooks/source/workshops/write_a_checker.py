@@ -507,8 +507,8 @@ print_search(history_from("""
 # ### In short
 #
 # Overlapping operations may take effect in either order, so a checker can't just sort them by time. It searches for an
-# order that agrees with real time and explains every read, and it backtracks at each dead end. A write without a reply
-# may take effect at any time after its request, or never.
+# order that agrees with real time and explains every read, and it backtracks at each dead end. The history is
+# linearizable if and only if such an order exists.
 
 # %% [markdown] name="next-reading" tags=["reading"]
 # ### Reading
@@ -670,10 +670,10 @@ print_search(history_from("c1 writes x=1 from 0 to 1\n" + crowd + "c1 reads x=2 
 # %% [markdown] name="shortcut-summary" tags=["reflect"]
 # ### In short
 #
-# The number of orders grows very quickly with the number of overlapping operations, so a checker needs shortcuts. It
-# can't leave out the writes without a reply, because a later read may have seen one. It may skip the alternatives to an
-# operation if that operation leaves the value unchanged in every position, but not if it merely does so in the current
-# one.
+# The number of orders grows very quickly with the number of overlapping operations, so a checker needs shortcuts that
+# never change its verdict. It can't leave out the writes without a reply, because a later read may have seen one. Nor
+# can it stop backtracking just because a write left the value unchanged, since that write may be needed in a later
+# position.
 
 # %% [markdown] name="shortcut-reading" tags=["reading"]
 # ### Reading
