@@ -70,7 +70,7 @@ def _has_sources(folder: str) -> bool:
     return any(Path(folder, SOLUTIONS).glob("[0-9][0-9]_*"))
 
 
-def _contents_manager() -> type:
+def _contents_manager() -> type[Any]:
     """Return the class that lists, reads and saves the files."""
     from jupyter_server.services.contents.largefilemanager import AsyncLargeFileManager
 
@@ -96,13 +96,15 @@ def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, pag
         shell: the command of a terminal's shell; None leaves it to Jupyter.
         page: gets the page that leads the browser here; None leaves its place to Jupyter.
     """
+    from jupyter_server.serverapp import ServerApp
     from jupyterlab.labapp import LabApp
     from traitlets import default
 
-    class Server(_OwnAddress, _PdfFromPng, _TellsExtension, _ServesManual, LabApp.serverapp_class):
+    class Server(_OwnAddress, _PdfFromPng, _TellsExtension, _ServesManual, ServerApp):
         """By itself it lets go of the port it found and binds it again later."""
 
         contents_manager_class = _contents_manager()
+        io_loop: Any  # Tornado's base class does not declare `asyncio_loop`
 
         @default("terminado_settings")
         def _shell(self) -> dict[str, Any]:

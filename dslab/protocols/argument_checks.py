@@ -35,7 +35,7 @@ def checks_arguments(make: Callable[Arguments, System]) -> Callable[Arguments, S
             system = make(*args, **kwargs)
         except DslabError as error:
             name, known = getattr(error, "unknown", (None, ()))
-            if name in kwargs:
+            if name is not None and name in kwargs:
                 raise unknown_option(title, name, list(dict.fromkeys([*defaults, *known]))) from None
             raise
         except (TypeError, ValueError, LookupError, AttributeError) as error:

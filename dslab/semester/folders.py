@@ -118,7 +118,8 @@ def _sum(shares: Sequence[Mapping[str, Any]]) -> Entry:
         if "checks" not in mark:
             mark.pop("now", None)  # the total of one piece is not that of the hand-in
     if late := [share["late"] for share in shares if "late" in share]:
-        whole["late"] = {"days": max(part["days"] for part in late), "penalty": total(part["penalty"] for part in late)}
+        lateness = {"days": max(part["days"] for part in late), "penalty": total(part["penalty"] for part in late)}
         if spent := max(part.get("spent", 0) for part in late):
-            whole["late"]["spent"] = spent
+            lateness["spent"] = spent
+        whole["late"] = lateness
     return cast("Entry", whole)

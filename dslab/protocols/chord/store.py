@@ -218,7 +218,7 @@ class Storage(Router):
         now = [self.predecessor, self.keepers()]
         if self.predecessor is not None and now != self.covered:
             self.covered = now
-            for keeper in now[1]:
+            for keeper in self.keepers():
                 self.owe(keeper, self.position_of(self.predecessor), self.position)
 
     def new_predecessor(self, name):

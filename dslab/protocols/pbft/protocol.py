@@ -96,7 +96,8 @@ class Replica(Checkpoints):
         return self.low_mark + 2 * self.checkpoint_every
 
     def slot(self, sequence):
-        empty = {"view": self.view, "digest": None, "request": None, "prepares": {}, "commits": {}, "state": "empty"}
+        empty: dict = {"view": self.view, "digest": None, "request": None, "prepares": {}, "commits": {},
+                       "state": "empty"}
         return self.slots.setdefault(sequence, empty)
 
     def in_view(self, sender, m):

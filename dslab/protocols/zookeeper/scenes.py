@@ -17,6 +17,11 @@ def _scene(title: str, system: System, schedule: list[Action], until: float = 1_
     return {"system": system, "schedule": schedule, "start": 300, "until": until, "title": title, "request": "lock"}
 
 
+def _without_lines(settings: dict[str, Any]) -> System:
+    defaults: dict[str, Any] = {"lines": None}
+    return cluster(**defaults | settings)
+
+
 def holder(*, at: str = "z1", **settings: Any) -> dict[str, Any]:
     """Returns the arguments for a lab in which c1, connected to the server `at`, holds the lock until you interfere.
 
@@ -25,7 +30,7 @@ def holder(*, at: str = "z1", **settings: Any) -> dict[str, Any]:
     `settings` are passed to `zookeeper.cluster`. For example, fencing=True makes the lock holder send a fencing token
     with each write.
     """
-    system = cluster(**{"lines": None, **settings})
+    system = _without_lines(settings)
     return _scene("A lock in ZooKeeper", system, cases.queue(len(system.clients), at))
 
 
@@ -61,9 +66,9 @@ def cut_off_follower(**settings: Any) -> dict[str, Any]:
     `settings` are passed to `zookeeper.cluster`. For example, fencing=True makes the lock holder send a fencing token
     with each write.
     """
-    return _scene("A follower is cut off", cluster(**{"lines": None, **settings}), cases.CUT_OFF_FOLLOWER.schedule)
+    return _scene("A follower is cut off", _without_lines(settings), cases.CUT_OFF_FOLLOWER.schedule)
 
 
 def cut_off_leader(**settings: Any) -> dict[str, Any]:
     """c1 is cut off with the leader, and stops before c2 gets the lock."""
-    return _scene("The leader is cut off", cluster(**{"lines": None, **settings}), cases.CUT_OFF_LEADER.schedule)
+    return _scene("The leader is cut off", _without_lines(settings), cases.CUT_OFF_LEADER.schedule)

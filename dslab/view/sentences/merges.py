@@ -178,8 +178,9 @@ class Merges(Teller):
         """Explains the fate of an element that one of the updates in a set has removed."""
         if len(self.commands) > MOST_FOLLOWED:
             return ""
-        updates = [(name, number, *update) for name, count in _counts(fields.get("seen")).items()
-                   for number, update in enumerate(self.scene.nodes[name].fields.get("issued", [])[:count], 1)]
+        updates: list[tuple[Any, ...]] = [
+            (name, number, *update) for name, count in _counts(fields.get("seen")).items()
+            for number, update in enumerate(self.scene.nodes[name].fields.get("issued", [])[:count], 1)]
         for remover, _, verb, element, _, seen in updates:
             if verb == "remove":
                 adders = [name for name, n, *did, _, _ in updates if did == ["add", element] and n > seen.get(name, 0)]

@@ -122,8 +122,10 @@ def ask(setting: Setting) -> Question:
     parts = [Number(f"Which price does {reader.name} show at time {time}?", _why(setting, reader, time))
              for reader, time in zip(readers, asked)]
     reads = _reads(setting)
-    shown = changes | {one.name: [Tick(one.first, "first read"), *(
-        Bar(time - one.delay, time, f"told, reads {_shown(setting, reads[one.name], time)}")
-        for time in reads[one.name][1:])] for one in readers}
+    shown = dict(changes)
+    for reader in readers:
+        times = reads[reader.name]
+        rereads = [Bar(time - reader.delay, time, f"told, reads {_shown(setting, times, time)}") for time in times[1:]]
+        shown[reader.name] = [Tick(reader.first, "first read"), *rereads]
     steps = sorted((time, part.why) for time, part in zip(asked, parts))
     return Question(story, parts, Replay(Timeline(shown, "s"), steps))
