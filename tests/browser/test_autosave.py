@@ -29,6 +29,19 @@ TYPE_DURING_A_SAVE = f"""async (text) => {{
   await {CONTEXT}.save();
   contents.save = save;
 }}"""
+REFRESH_CARD_DURING_A_SAVE = f"""async () => {{
+  const {{ contents }} = jupyterapp.serviceManager, save = contents.save, {{ model, path: notebook }} = {CONTEXT};
+  const firstOutputs = [...model.cells].map((cell) => cell.outputs?.get(0));
+  const card = firstOutputs.find((output) => output?.metadata.dslab?.progress !== undefined);
+  card.setData({{ data: {{ 'text/html': 'stale' }} }});
+  contents.save = async (path, ...rest) => {{
+    if (path === notebook) await jupyterapp.commands.execute('dslab:refresh-cards');
+    while (card.data['text/html'] === 'stale') await new Promise(requestAnimationFrame);
+    return save.call(contents, path, ...rest);
+  }};
+  await {CONTEXT}.save();
+  contents.save = save;
+}}"""
 RUN_NEW_CELL = """async (code) => {
   const { content } = jupyterapp.shell.currentWidget;
   content.model.sharedModel.addCell({ cell_type: 'code', source: code });
@@ -48,10 +61,32 @@ def answer_on_disk(folder: Path) -> str:
     return on_disk(folder)["start-echo-exercise"].source
 
 
+def autosave_hourly(folder: Path) -> None:
+    (folder / SETTINGS).parent.mkdir(parents=True)
+    (folder / SETTINGS).write_text(json.dumps({"autosaveInterval": 3600}))
+
+
+def test_only_unsaved_work_leaves_a_notebook_unsaved(page: Page, course: Path):  # noqa: F811
+    """A check starts both a save and a refresh of the progress card, and either can finish first."""
+    autosave_hourly(course)
+    with day(course) as address:
+        open_notebook(page, address.format(FIRST))
+        page.wait_for_function(HAS_KERNEL_DETAILS)
+        page.evaluate(REFRESH_CARD_DURING_A_SAVE)
+        assert page.evaluate(IS_SAVED)
+
+        page.evaluate(TYPE, "# saved only in the copy")
+        page.evaluate(f"() => {{ window.copying = {CONTEXT}.saveAs(); }}")
+        page.locator(".jp-Dialog input").fill("copy.ipynb")
+        page.locator(".jp-Dialog .jp-mod-accept").click()
+        page.evaluate("() => window.copying")
+        assert "# saved only in the copy" in (course / "notebooks" / "copy.ipynb").read_text("utf-8")
+        assert not page.evaluate(IS_SAVED)
+
+
 def test_a_checked_answer_and_its_tick_outlast_the_tab_and_the_server(page: Page, course: Path):  # noqa: F811
     """This user has chosen to autosave once an hour, so only the checks can have saved."""
-    (course / SETTINGS).parent.mkdir(parents=True)
-    (course / SETTINGS).write_text(json.dumps({"autosaveInterval": 3600}))
+    autosave_hourly(course)
     tab = page.context.browser.new_page()
     tab.clock.install()
     saves = []

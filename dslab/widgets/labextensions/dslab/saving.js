@@ -41,20 +41,28 @@ function ignoreKernelDetails(model) {
 }
 
 /**
- * JupyterLab calls a file saved even if it was edited while the save was under way, and would never save that edit.
+ * Leaves a file unsaved exactly if it was edited while its save was under way. Before version 4.7, JupyterLab overlooks such an
+ * edit. Later versions count every change as one, even the refresh of a progress card that follows a check.
  * @param {any} context
  */
-function keepLateEdits({ model, saveState }) {
+function keepLateEdits(context) {
+  const { model, saveState } = context;
   let isEdited = false;
+  let modifiedBefore = "";
   model.contentChanged.connect(() => {
     isEdited ||= !isBookkeeping;
   });
   saveState.connect((_, state) => {
-    if (state === "started")
+    if (state === "started") {
+      modifiedBefore = context.contentsModel.last_modified;
       queueMicrotask(() => {
         isEdited = false;
       }); // by then the content has been taken
-    if (state === "completed" && isEdited) model.dirty = true;
+    }
+    if (state !== "completed") return;
+    const isWritten = context.contentsModel.last_modified !== modifiedBefore; // "Save As" writes another file
+    if (isEdited) model.dirty = true;
+    else if (isWritten) model.dirty = false;
   });
 }
 
