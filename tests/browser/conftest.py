@@ -22,6 +22,8 @@ from playwright.sync_api import Browser, Page, expect, sync_playwright
 from dslab.commands.test import install_packages
 from dslab.services.java import jars
 
+from .deprecations import Deprecations
+
 ROOT = Path(__file__).parents[2]
 BROWSERS = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")  # the first needs least time
 CHROMIUM = next((path for name in BROWSERS if (path := shutil.which(name))), None)
@@ -120,11 +122,23 @@ def lab_url(lab_home: Path) -> Iterator[str]:
 
 
 @pytest.fixture(scope="package")
-def browser() -> Iterator[Browser]:
+def deprecations() -> Deprecations:
+    return Deprecations()
+
+
+@pytest.fixture(autouse=True)
+def nothing_deprecated(deprecations: Deprecations) -> Iterator[None]:
+    yield
+    deprecations.assert_none()
+
+
+@pytest.fixture(scope="package")
+def browser(deprecations: Deprecations) -> Iterator[Browser]:
     """Chromium, for this folder only: while Playwright runs, its event loop makes every `asyncio.run` fail."""
     expect.set_options(timeout=30_000)           # on a busy machine; whatever it waits for ends the wait
     with sync_playwright() as playwright:
         chromium = playwright.chromium.launch(executable_path=CHROMIUM, args=FLAGS)
+        chromium.on("context", deprecations.watch)
         yield chromium
         chromium.close()
 

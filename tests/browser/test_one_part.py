@@ -147,7 +147,8 @@ def test_controls_links_contents_and_search_reach_parts_that_were_not_built(page
     expect(page.get_by_text("To print them too")).to_be_visible()
     page.emulate_media(media="null")
     command(page, "docmanager:save")
-    saved = page.evaluate("(path) => jupyterapp.serviceManager.contents.get(path)", path)["content"]["cells"]
+    read = "(path) => jupyterapp.serviceManager.contents.get(path, { content: true })"
+    saved = page.evaluate(read, path)["content"]["cells"]
     assert [[cell["id"], cell["source"]] for cell in saved] == cells
     assert {key for cell in saved for key in cell["metadata"]} <= {"tags", "trusted"}
 

@@ -7,6 +7,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import quote
 
 from tests.browser.conftest import CHROMIUM, FEWER_FRAMES, FLAGS
+from tests.browser.deprecations import Deprecations
 
 PLAIN_HOST = "course.test"      # loopback too, but a browser does not count it as secure
 CUT = f"--host-resolver-rules=MAP {PLAIN_HOST} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"
@@ -62,10 +63,13 @@ def opened(playwright, profile, **options):
     """The page of a browser that keeps its data in the folder `profile`. Leaving closes the browser."""
     context = playwright.chromium.launch_persistent_context(profile, executable_path=CHROMIUM, args=[*FLAGS, CUT],
                                                             viewport=SCREEN, **options)
+    deprecations = Deprecations()
+    deprecations.watch(context)
     with contextlib.closing(context):
         context.set_default_timeout(120_000)
         context.add_init_script(path=FEWER_FRAMES)
         yield context.pages[0] if context.pages else context.new_page()
+    deprecations.assert_none()
 
 
 def wait_for_python(page, state="ready"):

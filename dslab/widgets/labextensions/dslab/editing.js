@@ -161,8 +161,11 @@ async function findSource(contents, panel) {
   const [, course, workshops] = /^(.*?)(?:(?:^|\/)(workshops))?$/.exec(folderOf(panel.context.path));
   const { dslabHidesSources } = JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}");
   const isUnlisted = dslabHidesSources && !course;
-  if (!isUnlisted && !(await contents.get(course)).content.some(({ name }) => name === "source")) return undefined;
-  const { content } = await contents.get(join(course, "source", workshops));
+  if (!isUnlisted) {
+    const { content: entries } = await contents.get(course, { content: true });
+    if (!entries.some(({ name }) => name === "source")) return undefined;
+  }
+  const { content } = await contents.get(join(course, "source", workshops), { content: true });
   const stem = nameOf(panel).replaceAll("-", "_");
   return content.find(({ name }) => name === `${stem}.py`) ?? content.find(({ name }) => name === stem);
 }
@@ -174,7 +177,7 @@ async function findSource(contents, panel) {
  */
 async function readSource(contents, { path, type }) {
   if (type !== "directory") return [await contents.get(path, { type: "file", format: "text", content: true })];
-  const { content } = await contents.get(path);
+  const { content } = await contents.get(path, { content: true });
   const entries = content.filter((entry) => entry.type === "directory" || /^(lesson|opening)\.py$/.test(entry.name));
   return (await Promise.all(entries.map((entry) => readSource(contents, entry)))).flat();
 }

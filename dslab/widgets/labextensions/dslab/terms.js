@@ -69,7 +69,7 @@ const boxAt = (range, { clientX: x, clientY: y }) =>
 async function glossaryOf({ contents }, path) {
   const folder = path.split("/").slice(0, -1);
   if (folder.at(-1) === "workshops") folder.pop();
-  const file = (await contents.get(folder.join("/"))).content.find(({ name }) => name === FILE);
+  const file = (await contents.get(folder.join("/"), { content: true })).content.find(({ name }) => name === FILE);
   return file && { path: file.path, terms: readGlossary((await contents.get(file.path, { type: "file", format: "text", content: true })).content) };
 }
 
