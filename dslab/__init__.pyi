@@ -388,7 +388,8 @@ else:
             to_scale: whether distances in the *Lanes* picture, which has one lane per node, are proportional to time.
             order: nodes in the order of their lanes, from the left.
             labels, tints: dicts that give a shared message type, such as `ClientReply`, a label or a tint in this system.
-                The label is written on the message, and the tint is a text that determines its colour.
+                The label is written on the message, and the tint is a text that determines its colour. A key of `tints` may
+                also be the name of a node.
             values: a list of tints. They get the first colours in this order, so each keeps its colour from run to run.
             captions: maps a node to the caption to use if its class has none. This is useful when a student writes the
                 class.
@@ -399,6 +400,7 @@ else:
                 too. Such a message is still drawn if it causes a note or a fault affects it.
             rejected: the message types that a node may reject without replying. If such a message has no effect, the lane
                 shows "rejects".
+            bold_notes: the opening words of states that stay bold on the lanes after the node's state has changed again.
         """
         def __init__(self, role: str | Mapping[str, str] | None = None,
                      picture: Literal['Lanes', 'Cluster'] | None = None, to_scale: bool | None = None,
@@ -406,7 +408,7 @@ else:
                      tints: Mapping[str, Texts] | None = None, values: tuple[str, ...] | None = None,
                      captions: Mapping[str, Texts] | None = None, hidden_notes: tuple[str, ...] | None = None,
                      unlabelled: tuple[str, ...] | None = None, omitted: tuple[str, ...] | None = None,
-                     rejected: tuple[str, ...] | None = None) -> None: ...
+                     rejected: tuple[str, ...] | None = None, bold_notes: tuple[str, ...] | None = None) -> None: ...
 
     def message(cls):
         """Turns a class with annotated fields into a message type.
