@@ -97,7 +97,7 @@ class Narrator:
             if node.id in self.scene.clients:
                 return tell_plainly(self.facts, event, node)
             told = self._server(event, node, changed)
-            return self._lull() if told is None or told is SILENT else told
+            return self._lull(event) if told is None or told is SILENT else told
         return self._without_topics(event)
 
     def _without_topics(self, event: Event) -> Said | None:
@@ -124,9 +124,10 @@ class Narrator:
             return None
         return tell_plainly(self.facts, event, node)
 
-    def _lull(self) -> Said | None:
+    def _lull(self, event: Event) -> Said | None:
         for teller in self._with_lulls:
             if told := teller.tell_lull():
+                self.draft.lulls.add(event.id)
                 return told
         return None
 

@@ -278,6 +278,8 @@ def trace_chart(trace: Trace, model: str, consistency: str, broken: int | None =
     if consistency == "linearizable":
         options["steps"] = MOST_STEPS
     verdict = check_history(known, model, consistency, **options)
+    if broken is not None:  # the run goes on, so an open operation may still get its answer
+        verdict = verdict._replace(why=verdict.why.replace(": never answered`", ": unanswered at that time`"))
     return {**chart_of(found, verdict, _kind(model, initial), clock, ends), "broken": broken}
 
 

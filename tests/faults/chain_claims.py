@@ -64,7 +64,8 @@ CHAIN: Claims = WATCHER | {
     ),
 }
 PAIR: Claims = WATCHER | {
-    r"so the store does not change": _has_run_before,
+    r"so \w+'s store does not change": _has_run_before,
+    r"recognise the retry, so its store changes": lambda t, me: changes(t, "store"),
     r"The retry changes the store again": lambda t, me: changes(t, "store"),
     r"It can take over once the primary has confirmed": _waits_for_confirmation,
     r"^(\w+) confirms view (\d+)": lambda t, me, name, view: (

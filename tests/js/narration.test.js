@@ -184,6 +184,17 @@ test("the line of a turn leaves out what was so before it", () => {
   assert.equal(lead(["n2 wins", "Nobody replied."]), "Two servers lead / n2 wins. Nobody replied.");
 });
 
+test("below a past violation stands only the part of its situation that is still true", () => {
+  const verdicts = [{ name: "agreement", status: "violated", event: 0, time_us: 0 }];
+  const lead = (later) => {
+    const situations = [[0, "n1 is down. c1 waits."], [1, later]];
+    return leadAfter([["n3 restarts", "", true]], { situations, verdicts, event: 1, playing: 0 });
+  };
+  assert.equal(lead("n1 is down. c1 waits. c2 waits."), " / n1 is down. c1 waits.");
+  assert.equal(lead("n1 is down."), " / n1 is down.");
+  assert.equal(lead("All is well."), " / n3 restarts.");
+});
+
 test("at a violation, the headline says what the node does, or else which property breaks", () => {
   const turns = [["p2 receives a3's promise", "a2 reported v.", true]];
   const options = { calm: false, verdicts: [{ name: "agreement", status: "violated", event: 0, time_us: 0 }] };

@@ -30,6 +30,7 @@ class Chains(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.answered: set[tuple[str, str]] = set()     # (client, number of its request)
+        self.answered_with_backup: set[tuple[str, str]] = set()  # those that the backup had run before the reply
         self.situation: str | None = None
         self.confirmed = 0      # the last view that a primary has confirmed; a hasty service's `at_work` runs ahead
         self.at_tail = 0        # how many updates have reached a tail
@@ -49,6 +50,8 @@ class Chains(Teller):
         node = self.scene.nodes[event.node]
         if said and event.kind == "timer" and "silent" in node.fields:
             return self._verdict(node, said)
+        if node.role == "backup" and self._got(event) == "Forward" and "store" in changed_state(event):
+            return self._rerun_at_backup(event, node)
         for record in self.facts.sent_in.get(event.id, ()):
             if record.type == "Forward" and self.scene.nodes[record.target].role == "primary":
                 said = say(f"{node.id} forwards a request to {record.target}",
@@ -77,16 +80,27 @@ class Chains(Teller):
             reason = f"{primary} is silent, and {successor} was its backup. {self.facts.really(node.id, primary)}"
         return turning(say(said[0], reason), "fails over", gone, successor, major=True, why=True)
 
+    def _rerun_at_backup(self, event: Event, backup: NodeScene) -> Said | None:
+        """Tells that a backup's store changes for a request that a primary has already answered."""
+        client, number, command = self.reading.messages[event.message or 0].fields["operation"]
+        if (client, str(number)) not in self.answered_with_backup:
+            return None
+        said = say(f"{backup.id} runs {client}'s `{payload(command)}` a second time",
+                   "It does not recognise the retry, so its store changes.")
+        return turning(said, "reruns as backup", client, number, major=True, why=True)
+
     def _reply(self, event: Event, node: NodeScene, client: str, number: str) -> Said | None:
         """Explains a reply to a retry, to a read in a chain, or one that a server gives on its own."""
         me, chain, is_repeated = node.id, _members(node.fields.get("chain")), (client, number) in self.answered
         self.answered.add((client, number))
+        if self._got(event) == "Forwarded":
+            self.answered_with_backup.add((client, number))
         is_direct, changed = self.facts.sender(event) == client, changed_state(event)
         if is_repeated and node.role == "primary" and "store" in changed:
             said = say(f"{me} runs {client}'s request a second time", "The retry changes the store again.")
         elif is_repeated and node.role == "primary" and "run" in changed:
             said = say(f"{me} replies to {client}'s retry",
-                       "The request has already run, so the store does not change.")
+                       f"The request has already run, so {me}'s store does not change.")
         elif not is_repeated and chain and chain[-1] != me:
             place = f"as the {node.role}" if me in chain else "from outside the chain"
             said = say(f"{me} replies to {client} {place}", f"It does not wait for the tail {chain[-1]}.")

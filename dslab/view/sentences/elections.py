@@ -263,7 +263,7 @@ class Elections(Teller):
                        "It only asked and did not increment its term, so it disrupts no one.")
             return turning(said, "returns", node.id, major=True, why=True)
         if said and node.role in STANDING and node.term > term_of(old):
-            return self._stands_again(event, node, old, said[0])
+            return self._stands_again(event, node, old, said)
         if said and (vote := node.fields.get("voted_for")) and vote != old.get("voted_for"):
             _, first = self.votes_given.get((node.id, node.term), (0, vote))
             if first != vote:
@@ -276,15 +276,18 @@ class Elections(Teller):
                 return turning(say(f"{node.id} votes for {vote} in {term_words(node)}", rule), "new vote", why=True)
         return self._passes_on(event, node) if "successor" in node.fields else None
 
-    def _stands_again(self, event: Event, node: NodeScene, old: dict[str, Any], headline: str) -> Said | None:
+    def _stands_again(self, event: Event, node: NodeScene, old: dict[str, Any], caption: Said) -> Said | None:
         """Tells how far a candidate's last election had come, if it could have reached a majority."""
         waited_ms = (event.time_us - self.stood_us.get(node.id, 0)) // 1000
         self.stood_us[node.id] = event.time_us
         timed_out = old.get("role") in STANDING and event.kind == "timer" and not self.facts.hurried(event)
-        if not timed_out or "votes" not in old or not self.scene.reaches_majority(node.id):
+        if not timed_out or "votes" not in old:
             return None
+        if not self.scene.reaches_majority(node.id):
+            # This is told once, and stays in sight while the candidate's term keeps growing.
+            return turning(say(f"{node.id} tries again", caption[1]), "stands again", why=True)
         votes = f"{granted(old['votes'])} of {len(self.scene.voters_of(node.id))} votes"
-        said = say(headline, f"Its timer expired after {waited_ms} ms, when it had only {votes}.")
+        said = say(caption[0], f"Its timer expired after {waited_ms} ms, when it had only {votes}.")
         return turning(said, "stands again", why=True)
 
     def _why_it_wins(self, event: Event, node: NodeScene, headline: str) -> Said | None:

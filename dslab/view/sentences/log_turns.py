@@ -190,8 +190,10 @@ class LogTurns(Teller):
             said = self._loses_twin(node, lost[0], twins[0], sender)
         elif old.get("role") in LEADING and node.role not in LEADING:
             said = say(f"{node.id} steps down", f"It discards {what}, which {was} never committed.")
+        elif sender and not node.log[same:]:  # the leader may have counted this copy, and may commit it yet
+            said = say(headline, f"{'They have' if lost[1:] else 'It has'} not been committed so far.")
         else:
-            instead = f", and {sender} has {_command(node.log[same])} instead" if sender and node.log[same:] else ""
+            instead = f", and {sender} has {_command(node.log[same])} instead" if sender else ""
             said = say(headline, f"{'They' if lost[1:] else 'It'} {was} never committed{instead}.")
         return turning(said, "loses entries", what, major=True, why=True, times=2)
 

@@ -137,7 +137,9 @@ class Repairs(SoleTeller):
             said = say(headlines, f"It keeps no record of the delete{danger}.")
             return turning(said, "changes" if sender else "tidies", change, major=not sender, why=len(store) < len(old))
         if back := sorted(entry for entry in now - before if (me, entry) in self.erased):
-            said = say(f"{me} copies {back[0]} back from {sender}", f"{sender} still had it.")
+            has_regained = (sender, back[0]) in self.erased
+            reason = f"{sender} had erased it too, but got it back." if has_regained else f"{sender} still had it."
+            said = say(f"{me} copies {back[0]} back from {sender}", reason)
             return turning(said, "comes back", back, major=True, why=True)
         replaced = [key for key in store if key in old and _core(old[key]) != _core(store[key])]
         if replaced and all(is_higher(_core(store[key])[0], _core(old[key])[0]) for key in replaced):

@@ -31,6 +31,7 @@ class Draft:
     def __init__(self, facts: Facts, tellers: list[Teller], wording: Wording) -> None:
         self._wording = wording
         self.turns: dict[int, TurningPoint] = {}
+        self.lulls: set[int] = set()  # the events whose caption says how things stand, and not what happens
         self.situations: dict[int, tuple[str, ...]] = {}
         self.link_faults: dict[int, list[str]] = {}
         self.error: str | None = None

@@ -59,7 +59,8 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
         turn = turns.get(number) or drafted.get(number)
         if turn and turn.kind == GENERAL:
             return turn.told
-        return turn or says.get(number) or (bare_headline(draft.facts, events[number]), "")
+        caption = None if number in draft.lulls else says.get(number)
+        return turn or caption or (bare_headline(draft.facts, events[number]), "")
 
     broken = {verdict.event: verdict for verdict in reversed(reader.verdicts) if verdict.is_broken}
     for number, verdict in broken.items():

@@ -62,8 +62,8 @@ Lab(crdt.cases.stage(server=crdt.variants.AddsUp), schedule=case.schedule, until
 #
 # ### One number per replica
 #
-# Both attempts fail because the merge can't tell which visitors it has already counted. It can tell, however, if the
-# state records each door separately: "n1 has counted 3, and n2 has counted 5". Each replica changes only its own
+# Neither merge distinguishes new visitors from those that it has already counted. To do so, a merge must compare the
+# states door by door, so a state has to say "n1 has counted 3, and n2 has counted 5". Each replica changes only its own
 # number, and that number only grows.
 #
 # The next lab uses such a state, and again the message arrives twice. The diagram on its right draws each state above
@@ -264,7 +264,8 @@ dslab.verify("crdt-counter", MyCounter, dslab.crdt.steps.counting, like=dslab.cr
 # These replicas use your class and send their states about ten times a second.
 #
 # 1. Press play and wait until both replicas show 8.
-# 2. Click the first arrow from n1 to n2 and choose *Drop* or *Twice*. Both replicas should still reach 8.
+# 2. Click the first arrow from n1 to n2 and choose *Drop* or *Twice*. Both replicas should still reach 8. If one is
+#    behind, press play.
 
 # %% name="merging-own" tags=["play"] done=["n1.value == 8 and n2.value == 8", "did('drop' where type == 'State') or did('duplicate' where type == 'State') then n1.value == 8 and n2.value == 8"] fold=true targets=["*Play*", "n1>n2"]
 Lab(crdt.steps.counting(MyCounter, 2, clients=2, latency=10), schedule=crdt.cases.TWO_COUNT.schedule, until=600,

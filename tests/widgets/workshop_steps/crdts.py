@@ -40,7 +40,7 @@ CASES = {
 GESTURES = {
     "merging-predict-twice": ["play", f"edit {PERFECT_NETWORK}; play"],
     "merging-play": ["play"],
-    "merging-own": ["play", "watch; click TARGET as the first arrow from n1 to n2; Twice"],
+    "merging-own": ["play", "watch; click TARGET as the first arrow from n1 to n2; Drop; play"],
     "list-break": ["Request; Send"],
     "merging-predict-or-set": ["play"],
     "list-own": ["Request; Send", "Heal"],

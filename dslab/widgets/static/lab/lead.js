@@ -58,16 +58,20 @@ function standingFailure(store, sumsUp) {
  * What led to a failure: the event with its reason, or else the situation that it brought about.
  * Where timers expire together, the last only completes what the major turn before it has begun.
  * An older situation may explain the failure too, but it stands apart.
+ * The cursor may have moved on since, so a situation keeps only the sentences that are still true there.
  * @param {Store} store
  * @param {number} event
  * @returns {Lead}
  */
-function causeOf({ branch: { story }, trace }, event) {
+function causeOf({ branch: { story }, trace, cursor }, event) {
   const together = story.turns.filter((each) => each.event <= event && trace.time(each.event) === trace.time(event));
   const begun =
     trace.kind(event) === "timer" && together.find((each) => each.major && trace.kind(each.event) === "timer");
   const turn = begun || together.at(-1);
-  const [since, situation] = story.situations[situationIndex(story, event)] ?? [];
+  const [since, atFailure = ""] = story.situations[situationIndex(story, event)] ?? [];
+  const [, atCursor = ""] = story.situations[situationIndex(story, cursor.event)] ?? [];
+  const stillTrue = sentencesOf(atFailure).filter((sentence) => sentencesOf(atCursor).includes(sentence));
+  const situation = asLine(...stillTrue);
   if (turn?.reason || turn?.event < event || !situation) return ["", asLine(turn?.headline, turn?.reason)];
   return since === event ? ["", situation] : ["", "", situation];
 }
