@@ -192,6 +192,14 @@ def _gradable_on(machine: Machine, assignment: Assignment, is_cluster: bool) -> 
     return assignment
 
 
+def _refuse_unknown_exercises(options: argparse.Namespace, assignment: Assignment) -> None:
+    """Raises UsageError if an exercise that is to be graded again is not in the assignment."""
+    exercises = list(dict.fromkeys(check.exercise for check in assignment.checks))
+    unknown = [exercise for exercise in options.again if exercise not in exercises]
+    if unknown:
+        raise UsageError(f'{options.source} has no exercise "{unknown[0]}": choose one of {", ".join(exercises)}')
+
+
 def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     """Grades a class and writes its reports."""
     notebook = read_instructors(options.assignment)
@@ -200,9 +208,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     own = None if options.grade_anyway else read_bytes(options.assignment)
     if not options.grade_anyway and (faults := faults_in_text(assignment, beside)):
         raise OwnAnswersError("\n".join(faults))
-    exercises = list(dict.fromkeys(check.exercise for check in assignment.checks))
-    if unknown := [one for one in options.again if one not in exercises]:
-        raise UsageError(f'{options.source} has no exercise "{unknown[0]}": choose one of {", ".join(exercises)}')
+    _refuse_unknown_exercises(options, assignment)
     inputs = [options.assignment, *options.hand_ins, *(one.path for one in found if not one.problem)]
     if why := why_exposed([*inputs, options.out]):
         raise UsageError(why)
