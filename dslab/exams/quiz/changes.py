@@ -11,8 +11,12 @@ from collections.abc import Iterator
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
-from pygments.lexers import get_lexer_by_name
 from pygments.token import Comment, String
+
+try:
+    from pygments.lexers import get_lexer_by_alias
+except ImportError:  # before Pygments 3.0
+    from pygments.lexers import get_lexer_by_name as get_lexer_by_alias
 
 LANGUAGES = {
     ".py": "python",
@@ -146,7 +150,7 @@ def _lexed(name: str, text: str) -> tuple[list[str], list[str]]:
     # A cell's first line is not part of the program, and Ruby would read it as the start of a string.
     magic = match[0] if (match := re.match(r"\s*%%program.*", text)) else ""
     bare, masked = [magic], [magic]
-    for _, kind, word in get_lexer_by_name(_language(name)).get_tokens_unprocessed(text[len(magic) :] + "\n"):
+    for _, kind, word in get_lexer_by_alias(_language(name)).get_tokens_unprocessed(text[len(magic) :] + "\n"):
         is_directive = kind in Comment.Preproc or kind in Comment.PreprocFile
         if (kind in Comment and not is_directive) or kind in String.Doc:
             word = "\n" * word.count("\n")
