@@ -56,6 +56,8 @@ CLOSE_ALL = """async () => {
 }"""
 # A file that was opened becomes the current one only when it has the focus.
 IS_CURRENT = "(path) => window.jupyterapp?.shell.currentWidget?.context?.path === path"
+# Since version 4.7, JupyterLab hides a tab with a style instead of a class.
+IN_FRONT = ':not(.lm-mod-hidden, [style*="content-visibility: hidden"])'
 SCREEN = {"width": 1500, "height": 1000}
 
 

@@ -8,8 +8,9 @@ from dslab.release.selection.manual import FIRST_PAGES
 from tests.places import ROOT
 
 from .assertions import expect
+from .conftest import IN_FRONT
 
-FRONT = ".jp-MainAreaWidget:not(.lm-mod-hidden)"
+FRONT = f".jp-MainAreaWidget{IN_FRONT}"
 
 
 def links_in(path):

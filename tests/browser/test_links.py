@@ -3,9 +3,9 @@
 import pytest
 
 from .assertions import expect
-from .conftest import free_port
+from .conftest import IN_FRONT, free_port
 
-ACTIVE = ".jp-NotebookPanel:not(.lm-mod-hidden) .jp-Cell.jp-mod-active"
+ACTIVE = f".jp-NotebookPanel{IN_FRONT} .jp-Cell.jp-mod-active"
 ALL_DRAWN = """() => window.jupyterapp.shell.currentWidget.content.widgets
   .every((cell) => cell.hasClass("dslab-away") || cell.isHidden || !cell.isPlaceholder())"""
 

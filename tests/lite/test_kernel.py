@@ -7,6 +7,7 @@ import pytest
 
 from tests.browser import predictions
 from tests.browser.assertions import expect
+from tests.browser.conftest import IN_FRONT
 from tests.browser.test_code import CELL, follow_a_value_and_its_message
 from tests.browser.test_lane_edits import BANK, drag_commit_below_the_timeout
 from tests.lite.every_notebook import reason_of
@@ -15,7 +16,7 @@ from tests.lite.visit import RUN, opened, run, served, text_of, wait_for_python
 pytestmark = [pytest.mark.needs("chromium"), pytest.mark.timeout(900),
               pytest.mark.notebook("02-consensus", "05-security", "06-lab-zookeeper", "07-lab-kafka")]
 SCRATCH = "election-play"       # a cell whose code the tests replace
-ACTIVE = ".jp-NotebookPanel:not(.lm-mod-hidden) .jp-Cell.jp-mod-active"
+ACTIVE = f".jp-NotebookPanel{IN_FRONT} .jp-Cell.jp-mod-active"
 SAME = {
     "runs": """
 import dslab

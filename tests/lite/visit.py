@@ -6,7 +6,7 @@ from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import quote
 
-from tests.browser.conftest import CHROMIUM, FEWER_FRAMES, FLAGS
+from tests.browser.conftest import CHROMIUM, FEWER_FRAMES, FLAGS, IN_FRONT
 from tests.browser.deprecations import Deprecations
 
 PLAIN_HOST = "course.test"      # loopback too, but a browser does not count it as secure
@@ -73,7 +73,7 @@ def opened(playwright, profile, **options):
 
 
 def wait_for_python(page, state="ready"):
-    page.wait_for_selector(f'.jp-NotebookPanel:not(.lm-mod-hidden) .dslab-site[data-state="{state}"]')
+    page.wait_for_selector(f'.jp-NotebookPanel{IN_FRONT} .dslab-site[data-state="{state}"]')
 
 
 def run(page, cell, code=""):
