@@ -1,9 +1,12 @@
 """Pins the bounds of pyproject.toml. It needs uv, and keeps each pin that still fits.
 
-    python -m tests.pins [--upgrade-package NAME]
+    python -m tests.pins [--upgrade-package NAME | --upgrade]
 
 It writes requirements.txt, and two parts of it: binder/requirements.txt, and the group `course` of pyproject.toml.
 It also writes tests/hubs/running-hub.txt, which adds JupyterHub. To upgrade that, delete its line there first.
+
+`--upgrade` gives every machine the old versions that pyproject.toml demands only for Intel Macs. So put both lines of
+each such package back into requirements.txt, and run the command again without the option.
 """
 
 import re

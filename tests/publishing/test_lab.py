@@ -26,7 +26,7 @@ def pins(path):
 
 def test_the_browser_gets_the_versions_that_a_computer_gets():
     ours, theirs = pins(ROOT / "requirements.txt"), pins(packages.WHEELS) | pins(packages.PROGRAMS)
-    assert {name for name, _ in theirs - ours} & {name for name, _ in ours} == {"numpy"}
+    assert {name for name, _ in theirs - ours} & {name for name, _ in ours} == set()
 
 
 def test_sources_and_hidden_files_stay_at_home_and_an_answer_is_refused(tmp_path):

@@ -22,7 +22,7 @@ from dslab.commands.setup.installers import base_python, is_uv, pip_environment,
 from dslab.commands.setup.link import site_packages
 
 # These two are not in requirements.txt, which would put them into everybody's own environment.
-UV_VERSION = "0.14.0"
+UV_VERSION = "0.14.1"
 PIP_VERSION = "26.3.1"  # for a Python that bundles no pip
 
 # uv's own variables that have no say in which packages come, from where, or where they go.
