@@ -38,4 +38,4 @@
   while (size > 0 && !centres.some((centre) => fits(centre, size / 2 - 1))) size -= 2;
   for (const el of sheet ? [sheet, sheet.parentElement] : []) el.dispatchEvent(new PointerEvent("pointerleave"));
   return size;
-}
+};

@@ -126,8 +126,10 @@ def test_a_tally_is_about_the_number_on_which_replicas_disagree(page: Page) -> N
 def test_a_fault_on_the_timeline_is_named_on_demand(browser: Browser, gesture: str) -> None:
     with browser.new_context(has_touch=gesture == "tap") as context:
         page = context.new_page()
-        on_a_laptop(page, Lab(raft.cluster(3), seed=1, schedule=[at(300, "crash", node="n1")], start=600, until=1000,
-                              details=False))
+        on_a_laptop(
+            page,
+            Lab(raft.cluster(3), seed=1, schedule=[at(300, "crash", node="n1")], start=600, until=1000, details=False),
+        )
         expect(page.locator(".ds-fault-line")).to_have_count(1)
         button = page.locator(".ds-fault-button")
         read_tip = "el => getComputedStyle(el, '::after').content"

@@ -187,7 +187,10 @@ test("the line of a turn leaves out what was so before it", () => {
 test("below a past violation stands only the part of its situation that is still true", () => {
   const verdicts = [{ name: "agreement", status: "violated", event: 0, time_us: 0 }];
   const lead = (later) => {
-    const situations = [[0, "n1 is down. c1 waits."], [1, later]];
+    const situations = [
+      [0, "n1 is down. c1 waits."],
+      [1, later],
+    ];
     return leadAfter([["n3 restarts", "", true]], { situations, verdicts, event: 1, playing: 0 });
   };
   assert.equal(lead("n1 is down. c1 waits. c2 waits."), " / n1 is down. c1 waits.");

@@ -150,7 +150,7 @@ def _backlog(scene: Scene, leader: NodeScene) -> str | None:
             return f"{leader.id} has {what}, but does not know yet that it is committed."
         if is_majority(len(holders), scene):
             return f"A majority holds {what}, but {leader.id} has not committed it yet."
-        if leader.base:     # a log that does not fit its snapshot repeats commands that are committed
+        if leader.base:  # a log that does not fit its snapshot repeats commands that are committed
             return f"{leader.id} is leader, and has not committed its entry {leader.committed + 1} yet."
         return f"{leader.id} is leader, and {what} is not committed yet."
     slots = leader.fields.get("slots")
