@@ -98,7 +98,8 @@ def search_project(folder: str | Path, seed: str | int | None = None, service_fi
     Raises:
         DslabError: the project can't be read or run.
     """
-    seed, folder = _seed_text(seed), _own_project(folder, is_mine)
+    seed = _seed_text(seed)
+    folder = _own_project(folder, is_mine)
     team = read_team(folder, briefs=services([service_file] if service_file else []))
     search_team(team, folder, seed, Path(service_file) if service_file else None)
 
@@ -195,7 +196,8 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     Raises:
         DslabError: the project can't be read or run.
     """
-    seed, folder = _seed_text(seed), _own_project(folder or SKELETON, is_mine)
+    seed = _seed_text(seed)
+    folder = _own_project(folder or SKELETON, is_mine)
     team = read_team(folder, briefs=services([service_file] if service_file else []))
     if team.platform != "simulator":
         service = f" --service {path_argument(Path(service_file))}" if service_file else ""

@@ -34,7 +34,8 @@ class WeeklyExport:
     """
 
     def __init__(self, week: Week, options: argparse.Namespace) -> None:
-        self.week, self.kept = week, Export(week.reports)
+        self.week = week
+        self.kept = Export(week.reports)
         worksheet = None if week.worksheet and self.kept.is_superseded(week.worksheet) else week.worksheet
         self.table = options.gradebook or worksheet or self._earlier_table()
         refuse_handed_in(filter(None, [*week.files, self.table, *marks_files_in(week.reports)]), options.hand_ins)
