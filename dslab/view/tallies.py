@@ -22,7 +22,7 @@ from typing import Any, Literal, NamedTuple
 
 from dslab.sim import Event, MessageRecord
 
-from .scene import NodeScene, Reading, Scene, index_of, scenes, term_of
+from .scene import NodeScene, Reading, Scene, changed_state, index_of, scenes, term_of
 from .sentences.elections import recency
 from .words import payload
 
@@ -94,7 +94,9 @@ class Tallies:
         got = self._messages[event.message] if event.kind == "deliver" and event.message is not None else None
         if "voted_for" in node.fields:
             self._follow_requests(event, node, got)
-        if event.kind == "deliver" and not event.patch and not (got and got.id in self._answered):
+        # Most events are heartbeats, which only set a timer. A refusal counts although it changes no state.
+        is_routine = event.kind in ("deliver", "timer") and node.status == "up" and not changed_state(event)
+        if is_routine and not (got and got.id in self._answered):
             return None
         old = self._fields.get(node.id, {})
         # The scene changes lists in place. A log is too long to copy, and no tally reads an old one.
