@@ -42,7 +42,7 @@ export function createLegend({ doc, store, spec, icon }) {
 
   function draw(frame) {
     const marks = marksOnShow(frame);
-    const views = [...frame.nodes.values()].map((node) => nodeView(node, frame, store.trace, spec));
+    const views = [...frame.nodes.values()].map((node) => nodeView(node, frame, store.trace, spec, store.asking));
     const { era = "term", term = 0 } = views.filter((view) => view.term && view.status === "up").sort((a, b) => b.term - a.term)[0] ?? {};
     const timers = [...new Set(views.flatMap((view) => view.timer?.means ?? []))].join(" or ");
     for (const [mark, { name, shows }] of Object.entries(spec.glossary ?? {})) {

@@ -280,7 +280,7 @@ export function createPrintTable(ctx) {
  */
 export function frameTables({ store, spec }, frame, withDraft) {
   const { messages } = store.trace;
-  const tableOf = (nodes) => nodeTable(nodes.map((node) => [node, nodeView(node, frame, store.trace, spec)]), spec, withDraft);
+  const tableOf = (nodes) => nodeTable(nodes.map((node) => [node, nodeView(node, frame, store.trace, spec, store.asking)]), spec, withDraft);
   const nodes = [...frame.nodes.values()];
   const flying = new Map(frame.flying.map((k) => [String(k), [messageWords(store.trace, k), messages.from(k), messages.to(k),
     messages.dueUs(k) === null ? "" : durationText(Math.max(0, messages.dueUs(k) - frame.time_us)), plainText(messages.gloss(k))]]));

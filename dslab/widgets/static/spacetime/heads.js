@@ -36,7 +36,7 @@ export function createLaneHeads({ doc, store, spec }, model, camera, choice) {
     const corner = stamps.length && options.down ? [h(doc, "small", { class: "ds-st-corner" }, stamps.length > 1 ? "A | B" : "vector")] : [];
     heads.replaceChildren(...corner, ...parts.flatMap((part) => model.lanes().map((id) => {
       const of = part === other ? theirs : frame;
-      const view = nodeView(of.nodes.get(id), of, part.trace, spec);
+      const view = nodeView(of.nodes.get(id), of, part.trace, spec, store.asking);
       const v = camera.laneV(part, id);
       const wide = camera.pitch();
       return h(doc, "div", {

@@ -33,16 +33,14 @@ const NUMBERED_NOUNS = ["prepares", "commits"];
 const tallyEvents = new WeakMap();
 
 /**
- * The tally that a server has after an event, if any. While `asking`, only votes are counted, because any other
- * quorum may be the answer to the question.
+ * The tally that a server has after an event, if any.
  * @param {any} trace
  * @param {string} id
  * @param {number} event
- * @param {boolean} asking
  * @param {number | null} subject the sequence number that the captions are about, which PBFT's tally must match
  * @returns {Tally | null}
  */
-export function tallyAt(trace, id, event, asking, subject) {
+export function tallyAt(trace, id, event, subject) {
   const column = trace.events.tallies ?? [];
   if (!tallyEvents.has(trace)) {
     const byServer = new Map([...trace.spec.servers, ...(trace.spec.clients ?? [])].map((node) => [node, []]));
@@ -62,8 +60,7 @@ export function tallyAt(trace, id, event, asking, subject) {
   /** @type {Tally[]} */
   const shown = column[latest].filter((tally) => isWanted(tally) && (isRecent || tally.status === "waiting"));
   // A phase that has just ended says more than the next one, as long as that has counted nobody.
-  const tally = shown.findLast(({ counted }) => counted.length) ?? shown.at(-1) ?? null;
-  return asking && tally?.noun !== "votes" ? null : tally;
+  return shown.findLast(({ counted }) => counted.length) ?? shown.at(-1) ?? null;
 }
 
 /**

@@ -28,7 +28,7 @@ export const roleWords = ({ status }, role) => (["crashed", "absent"].includes(s
 // A row's name: it chooses the node everywhere, and is where the arrow keys move.
 export function rowHead(ctx, node, frame, extra) {
   const { doc, store } = ctx;
-  const view = nodeView(node, frame, store.trace, ctx.spec);
+  const view = nodeView(node, frame, store.trace, ctx.spec, store.asking);
   const chosen = markedSelection(store)?.kind === "node" && store.selection.id === node.id;
   const fault = node.status !== "up" && statusWord(node.status);
   return h(doc, "th", { scope: "row" }, h(doc, "button", {
@@ -115,7 +115,7 @@ export function insetView(ctx, klass, read, draw) {
   function update(next) {
     frame = next;
     const model = read(frame);
-    const states = [...frame.nodes.values()].map((node) => nodeView(node, frame, store.trace, ctx.spec).name);
+    const states = [...frame.nodes.values()].map((node) => nodeView(node, frame, store.trace, ctx.spec, store.asking).name);
     const sides = frame.cut ? sidesAt(frame, ctx.spec) : [];
     const look = JSON.stringify([model, states, sides, store.asking, store.selection, markedSelection(store), store.layout, store.branch.id, scroller.clientWidth]);
     if (look === shown) return;
