@@ -15,7 +15,7 @@ def made_up(answers: int = 4, weights: tuple[float, ...] = (2, 3, 5), questions:
     """Returns a page's data, with so many answers to each question."""
     rows = [{"html": f"Says fact {row}.", "points": points} for row, points in enumerate(weights, 1)]
     return {
-        "assignment": "quiz", "key": "key",
+        "assignment": "quiz", "key": "key", "saved": [],
         "questions": [{"id": f"q{question}", "title": f"Question {question}", "max_points": sum(weights), "rows": rows,
                        "scheme": "first", "task": "<p>Why?</p>", "solution": "<p>Majorities overlap.</p>"}
                       for question in range(questions)],
