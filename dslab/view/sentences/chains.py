@@ -31,11 +31,15 @@ class Chains(Teller):
         super().__init__(facts, nodes)
         self.answered: set[tuple[str, str]] = set()     # (client, number of its request)
         self.answered_with_backup: set[tuple[str, str]] = set()  # those that the backup had run before the reply
+        self.told_done: set[tuple[str, str]] = set()    # as `answered`, with the replies that leave after a disk write
         self.situation: str | None = None
         self.confirmed = 0      # the last view that a primary has confirmed; a hasty service's `at_work` runs ahead
         self.at_tail = 0        # how many updates have reached a tail
 
     def tell_event(self, event: Event) -> None:
+        for record in self.facts.sent_in.get(event.id, ()):
+            if record.type == "ClientReply" and record.fields.get("ok"):
+                self.told_done.add((record.target, str(record.fields.get("number"))))
         if event.kind == "deliver" and "at_work" in (fields := self.scene.nodes[event.node or ""].fields):
             ping = self.reading.messages[event.message or 0]
             if ping.type == "Ping" and [ping.fields.get("number"), ping.source] == _view(fields)[:2]:
@@ -125,7 +129,7 @@ class Chains(Teller):
             why = "is not committed until it reaches the tail"
             if node.role == "tail":
                 why = f"{node.id} has applied as the tail"
-            elif isinstance(update, list) and tuple(map(str, update[:2])) in self.answered:
+            elif isinstance(update, list) and tuple(map(str, update[:2])) in self.told_done:
                 why = f"has already been confirmed to {update[0]}"
             return f"It lacks `{_command(update)}`, which {why}."
         return ""
