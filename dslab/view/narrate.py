@@ -21,11 +21,12 @@ from .interleaving import interleaving
 from .scene import LEADING, NodeScene, Reading, changed_state, first_scene, ignored
 from .sentences.faults import tell_action
 from .sentences.plain import tell_plainly
-from .sentences.teller import SILENT, Facts, is_routine, overriding
+from .sentences.teller import SILENT, Facts, is_routine, overriding, turning
 from .sentences.threads import tell_step
 from .sentences.topics import tellers_for
 from .story.draft import ODD_STATE, Draft
-from .words import HEADLINE, Said, in_words, number_word, say
+from .story.general import GENERAL
+from .words import HEADLINE, REASON, Said, in_words, number_word, say, shorten
 
 
 def narrate(reading: Reading) -> dict[int, Said]:
@@ -172,5 +173,10 @@ class Narrator:
         result = str(detail["result"]) if isinstance(detail["result"], bool) else in_words(detail["result"])
         gets = f"{event.node} receives the result `{result}`"
         timed = gets + took if len(gets + took) <= HEADLINE else f"{event.node}'s result is `{result}`{took}"
-        return say((timed, gets, f"{event.node} receives its result{took}"),
-                   "It stops waiting." if result == "failed" else "The operation is complete.")
+        bare = f"{event.node} receives its result{took}"
+        said = say((timed, gets, bare), "It stops waiting." if result == "failed" else "The operation is complete.")
+        if said[0] != bare:
+            return said
+        # The headline has no room for the result, so the story must tell the reason too.
+        shown = shorten(result, REASON - len("The result is ."))
+        return turning(say(bare, f"The result is `{shown}`."), GENERAL, why=True)

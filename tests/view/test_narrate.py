@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from dslab.protocols import raft
+from dslab.protocols import echo, raft
 from dslab.sim import Node, System, message, simulate
 from dslab.view import announce, narrate, read
 from dslab.view.words import HEADLINE, REASON, fit, in_words, plain_text
@@ -278,3 +278,11 @@ def test_a_queued_request_for_another_server_is_no_redirect() -> None:
 def test_the_headline_says_how_a_link_changes(how: dict, words: str, reason: str) -> None:
     said = dict(told([{"at": 500, "do": "link", "source": "n1", "target": "n2", **how}]))
     assert reason in said[f"{'Link n1 → n2' if how.get('duplicate') else 'The link from n1 to n2'} {words}"]
+
+
+@pytest.mark.parametrize(("result", "shown"), [("a" * 32, "a" * 32), ("a" * 200, "a" * 59 + "…")])
+def test_a_result_that_is_too_long_for_the_headline_is_in_the_reason(result: str, shown: str) -> None:
+    schedule = [{"at": 10, "do": "request", "command": result}]
+    said = narrate(read(simulate(echo.cluster(), seed=1, schedule=schedule, until=500)))
+    reasons = [reason for headline, reason in said.values() if headline.startswith("c1 receives its result")]
+    assert reasons == [f"The result is `{shown}`."]

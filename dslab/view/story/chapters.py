@@ -153,4 +153,7 @@ class Chapters:
                 return None
         if any(f"{word} `{request.detail['command']}`" in turn[0] for word in ("write", "for")):
             return turn  # the headline names the request
-        return turn.retold(say(turn[0], recall_request(self._facts, request)))
+        recalled = recall_request(self._facts, request)
+        result = turn.told[1]  # told only if it is too long for the headline
+        reasons = (f"{result} {recalled}", result) if result else recalled
+        return turn.retold(say(turn[0], reasons))

@@ -77,7 +77,11 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
         if verdict.is_broken:
             continue
         if all(events[number].time_us != events[verdict.event].time_us for number in turns):
-            turns[verdict.event] = tell_goal(verdict, cause(verdict.event)[0])
+            told = drafted.get(verdict.event)
+            if told and told.kind == GENERAL and told.why and events[verdict.event].kind == "complete":
+                turns[verdict.event] = told  # its reason holds a long result, which the goal would displace
+            else:
+                turns[verdict.event] = tell_goal(verdict, cause(verdict.event)[0])
     situations = _situations(draft, chapters.beginnings, _unseen_faults(draft, opening))
     return {"turns": for_the_browser(turns), "situations": list(situations)}
 
