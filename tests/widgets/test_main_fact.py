@@ -2,7 +2,7 @@
 
 import pytest
 
-from dslab import Case, CheckFailed, failed_lab, judge_decisions
+from dslab import Case, CheckFailed, DslabError, failed_lab, judge_balancer, judge_decisions
 from dslab.check.exercises.feedback import wrong_answer
 from dslab.protocols import shop
 from dslab.widgets.progress.pieces import with_code
@@ -29,10 +29,21 @@ def test_it_is_the_finding_and_not_the_setting(story, facts, said):
     assert wrong_answer("task", story, *facts, question="Why?", case=case).observed == said
 
 
-def test_the_lab_of_a_shop_names_the_refused_request():
-    def decide(client, action, seat, owners, waited):
-        return "refuse" if waited else "ask"
+def decide(client, action, seat, owners, waited):
+    return "refuse" if waited else "ask"
 
+
+def test_a_failure_without_a_run_does_not_leave_the_lab_of_an_older_one():
+    with pytest.raises(CheckFailed):
+        judge_decisions("shop", decide, shop.steps)
+    assert failed_lab().spec["failure"]
+    with pytest.raises(CheckFailed, match="is not a string"):
+        judge_balancer("balancer", None, "crash", "s1")
+    with pytest.raises(DslabError, match="no failing run"):
+        failed_lab()
+
+
+def test_the_lab_of_a_shop_names_the_refused_request():
     with pytest.raises(CheckFailed):
         judge_decisions("shop", decide, shop.steps)
     assert failed_lab().spec["failure"]["text"].startswith('c3 sent "list" and got "refuse"')

@@ -15,6 +15,7 @@ from dslab.services.balancer.record import Plan
 from dslab.services.balancer.running import run_trials
 from dslab.services.balancer.servers import SERVERS, StalledError
 from dslab.sim import DslabError
+from dslab.widgets.checks.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from .lesson import TAKING_TURNS, balancer_name, say_which_balancer, warn_of_newer_lines
@@ -36,6 +37,7 @@ _RIGHT = {
 _unread: dict[tuple[str, bool, bool, Case], Failure | None] = {}
 
 
+@pointing
 def judge_balancer(name: str, configuration: str, fault: str, server: str, *, minutes: int = 20) -> None:
     """Checks your HAProxy configuration with real clients and servers, one of which is faulty, and shows the verdict.
 

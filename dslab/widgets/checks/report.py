@@ -25,13 +25,12 @@ from dslab.sim import DslabError
 from dslab.widgets.notebook.shell import notebook_shell, request_of_person, show_after_cell
 from dslab.widgets.progress.show import follow_answer, refuse_failed_answer, show_outcome
 
-from .hints import add_hint
+from .hints import add_hint, latest_lab
 
 if TYPE_CHECKING:
     from .check_lab import CheckLab
 
 Arguments = ParamSpec("Arguments")
-_latest: list[Callable[[], CheckLab]] = []      # gives the lab of the last failure, if that has one
 
 
 def reporting(check: Callable[Arguments, str]) -> Callable[Arguments, None]:
@@ -98,21 +97,22 @@ def failed_lab() -> CheckLab:
         ...     print(failed_lab().try_again(lambda command: command).headline)
         The scenario now passes.
     """
-    if not _latest:
+    if not latest_lab:
         raise DslabError("there is no failing run from a recent check to show: run the check first")
-    return _latest[0]()
+    lab: CheckLab = latest_lab[0]()
+    return lab
 
 
 def _open(failed: CheckFailed, name: str, answer: Any) -> None:
     """Adds the hint, and shows the failing run below the text, where there is a notebook to show it in."""
-    _latest.clear()
+    latest_lab.clear()
     if callable(answer) or failed.error:
         add_hint(failed)
     if failed.system is None or failed.case is None:
         return
     follow_wrapped = _follow_wrapped(name, answer)
     present_answer = follow_wrapped or follow_answer(name, answer)
-    _latest.append(cache(partial(_failing_run, failed, present_answer)))
+    latest_lab.append(cache(partial(_failing_run, failed, present_answer)))
     if notebook_shell() is None:
         return
     from .check_lab import RetryButton
