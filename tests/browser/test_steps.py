@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell
-from playwright.sync_api import Page
+from playwright.sync_api import Locator, Page
 
 from dslab import Lab, at, raft
 from dslab.authoring.targets import read_targets
@@ -56,6 +56,14 @@ def run(page: Page, index: int, keys: str) -> None:
     page.wait_for_function("() => jupyterapp.shell.currentWidget?.sessionContext")
     page.evaluate(GO_TO, index)
     page.keyboard.press(keys)
+
+
+def output_with(page: Page, text: str) -> Locator:
+    """Returns the whole output that contains a text.
+
+    Chromium rounds the position of the text itself to a pixel, and then counts the difference as out of view.
+    """
+    return page.locator(".jp-OutputArea-child", has_text=text)
 
 
 def test_a_new_lab_is_in_view_with_its_steps(laptop: Page, write_notebook: Callable, run_notebook: Callable) -> None:
@@ -111,7 +119,7 @@ def test_a_check_shows_its_verdict_and_a_reader_who_left_stays(
         run(laptop, 1, "Shift+Enter")
         expect(labs).to_be_in_viewport()
         laptop.evaluate(SCROLLED)
-        expect(laptop.locator(".jp-OutputArea").get_by_text("The verdict")).to_be_in_viewport(ratio=1)
+        expect(output_with(laptop, "The verdict")).to_be_in_viewport(ratio=1)
         expect(laptop.locator(".ds-task")).to_have_count(0)
         run(laptop, 3, "Control+Enter")
         laptop.mouse.move(400, 300)
@@ -152,7 +160,7 @@ def test_a_printed_line_and_a_reply_are_in_view_with_their_pictures(
     def work() -> None:
         run(laptop, 1, "Control+Enter")
         expect(laptop.locator(".dslab-lab")).to_be_in_viewport(ratio=1)
-        expect(laptop.locator(".jp-OutputArea pre", has_text='"true answers" is violated')).to_be_in_viewport(ratio=1)
+        expect(output_with(laptop, '"true answers" is violated').first).to_be_in_viewport(ratio=1)
         run(laptop, 2, "Control+Enter")
         chart.get_by_role("radio", name="No, only the shop").click()
         chart.get_by_role("button", name="Certain").click()
@@ -176,7 +184,7 @@ def test_a_note_and_four_printed_lines_stay_in_view(
         for index, words, picture in ((1, "Line one", ".dslab-lab"), (2, "A stand-in ran.", ".dslab-chart")):
             run(laptop, index, "Control+Enter")
             expect(laptop.locator(picture)).to_be_in_viewport(ratio=1)
-            expect(laptop.locator(".jp-OutputArea").get_by_text(words)).to_be_in_viewport(ratio=1)
+            expect(output_with(laptop, words)).to_be_in_viewport(ratio=1)
 
     write_notebook("above.ipynb", new_markdown_cell(FILLER), printed, noted, new_markdown_cell(FILLER))
     run_notebook("above.ipynb", work)
