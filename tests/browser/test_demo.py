@@ -79,8 +79,9 @@ def test_each_mutant_costs_its_exercise_and_a_late_day_a_tenth(page, own_sample,
 def test_the_page_that_opens_leads_to_marks_mistakes_and_feedback(page, sample):
     (address,) = re.findall(r"(?m)^opened (\S+)$", sample.printed)
     page.goto(address)
-    for concern, student in {"late hand-in": "E", "could not be graded": "G", "without a hand-in": "H"}.items():
+    for concern, student in {"could not be graded": "G", "without a hand-in": "H"}.items():
         expect(page.locator("#attention .concern").filter(has_text=concern)).to_contain_text(f"Student {student}")
+    expect(page.locator("#late")).to_contain_text("Student E: 1 day late")
     follow(page, "Marks")
     expect(page.locator("body")).to_contain_text("Student E")
     page.goto(address)
