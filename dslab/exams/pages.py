@@ -39,8 +39,8 @@ def script() -> str:
 
 @cache
 def practice_script() -> str:
-    """Return the program of practice; it exports `Practice` and the widget's `render`."""
-    return join(STATIC / "practice.js") + "export { Practice, render };\n"
+    """Return the program of practice; it exports `Practice`, and the widget as its default."""
+    return join(STATIC / "practice.js") + "export { Practice };\nexport default { render };\n"
 
 
 def practice_style() -> str:

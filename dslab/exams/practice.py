@@ -32,7 +32,7 @@ _PART = re.compile(r"\d+\.\d+")
 class Practice(InCell, anywidget.AnyWidget):
     """Shows one question at a time, draws more on request, and keeps the scores. A saved notebook has the first."""
 
-    _esm = pages.practice_script() + "export default { render };\n"
+    _esm = pages.practice_script()
     _css = pages.style() + pages.practice_style() + (STATIC / "host.css").read_text("utf-8")
     _ipython_display_ = None  # see OnPage
     body = traitlets.Unicode().tag(sync=True)

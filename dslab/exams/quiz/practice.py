@@ -40,7 +40,7 @@ class Result(NamedTuple):
 class QuizPractice(InCell, anywidget.AnyWidget):
     """Shows a quiz's questions like any other practice, but draws no further ones."""
 
-    _esm = pages.practice_script() + "export default { render };\n"
+    _esm = pages.practice_script()
     _css = pages.quiz_style() + pages.style() + pages.practice_style() + (STATIC / "host.css").read_text("utf-8")
     _ipython_display_ = None  # see OnPage
     body = traitlets.Unicode().tag(sync=True)
