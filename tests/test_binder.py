@@ -35,10 +35,15 @@ def pins() -> set[str]:
     return {line.split("==")[0] for line in lines if re.match(r"[\w.-]+==", line)}
 
 
+def versions_in(path):
+    """Returns the pins without their markers, because fewer packages may need a dependency on fewer platforms."""
+    return {pin.partition(" ;")[0] for pin in read_pins(path)}
+
+
 def test_the_image_has_the_package_and_its_lessons_but_no_development_tools():
     """Nothing is installed at first use there. `-e .` is resolved against the root."""
     assert "-e ." in (BINDER / "requirements.txt").read_text("utf-8").splitlines()
-    assert set(read_pins(BINDER / "requirements.txt")) < set(read_pins(ROOT / "requirements.txt"))
+    assert versions_in(BINDER / "requirements.txt") < versions_in(ROOT / "requirements.txt")
     assert {"grpcio-tools", "confluent-kafka", "cramjam", "nbval"} <= pins()
     assert pins().isdisjoint({"mypy", "ruff", "jupyter-repo2docker", "hypothesis", "pytest-xdist", "distributed"})
 

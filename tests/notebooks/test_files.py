@@ -30,7 +30,8 @@ def test_every_notebook_has_a_source_and_every_source_a_notebook():
 def test_the_first_notebook_and_the_readme_lead_to_every_notebook():
     card = nbformat.read(NOTEBOOKS / "00-start-here.ipynb", as_version=4).cells[-1].outputs[0].data["text/html"]
     table = (NOTEBOOKS / "README.md").read_text("utf-8").partition("## The notebooks")[2].partition("\n## ")[0]
-    for place in (notebook_place(path).as_posix() for path in SOURCES if path.stem != "00_start_here"):
+    assert "clocks.ipynb" not in card + table, "the full course teaches its lessons as parts 1.8 and 4.7"
+    for place in (notebook_place(path).as_posix() for path in SOURCES if path.stem not in ("00_start_here", "clocks")):
         assert f'href="{place}"' in card and f"]({place})" in table, place
 
 
