@@ -20,7 +20,7 @@ from tests.project.short_search import skip_search
 from tests.semester.whole.joining import STORED
 
 CLASS = ["T", "--teams", "--seed", "s", "--allow-reduced", "--out"]
-in_sandbox = pytest.mark.skipif(sys.platform != "linux", reason="a class is judged only on Linux")
+in_sandbox = pytest.mark.skipif(sys.platform != "linux", reason="judging a class uses the sandbox, which needs Linux")
 
 
 @pytest.fixture(autouse=True)
