@@ -98,7 +98,8 @@ def test_the_smallest_leeway():
 
 
 def test_a_service_with_the_shared_secret_can_forge():
-    forums, banks = "f" * 32, "b" * 32
+    forums = pyjwt.Key.load("f" * 32, "HS256")
+    banks = pyjwt.Key.load("b" * 32, "HS256")
     forged = pyjwt.encode({"sub": "Ann", "aud": "bank"}, forums, "HS256")
     assert pyjwt.decode(forged, forums, ["HS256"], audience="bank")["sub"] == "Ann"
     with pytest.raises(pyjwt.InvalidSignatureError):

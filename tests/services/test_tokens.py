@@ -51,12 +51,15 @@ def test_pyjwt_and_we_accept_each_others_signatures(kind, size, names):
     made, claims = jwk.generate_key(kind, size), {"sub": "Zoë"}
     key = made.as_dict(private=True)
     for name in names.split():
-        assert verify(jwt.encode(claims, made.private_key, name), key) == claims
-        assert jwt.decode(sign(claims, key, alg=name), made.public_key, [name]) == claims
+        signing_key = jwt.Key.load(made.private_key, name)
+        verifying_key = jwt.Key.load(made.public_key, name)
+        assert verify(jwt.encode(claims, signing_key, name), key) == claims
+        assert jwt.decode(sign(claims, key, alg=name), verifying_key, [name]) == claims
 
 
 def test_pyjwt_agrees_about_claims():
     now, accepted = int(time.time()), 0
+    their_key = jwt.Key.load(b"s" * 64, "HS256")
     times = (None, now - 9999, now + 9999)
     audiences = (None, "bank", "databank", ["shop", "bank"], ["shop"], ["bank", 1], {"bank": 1})
     for *values, audience, issuer in itertools.product(audiences, (None, "login", "log"), times, times,
@@ -64,7 +67,7 @@ def test_pyjwt_agrees_about_claims():
         claims = {name: value for name, value in zip(("aud", "iss", "exp", "nbf"), values, strict=True) if value}
         token, wanted = sign(claims, SECRET), {"audience": audience, "issuer": issuer}
         try:
-            theirs = jwt.decode(token, b"s" * 64, ["HS256"], **wanted)
+            theirs = jwt.decode(token, their_key, ["HS256"], **wanted)
         except jwt.InvalidTokenError:
             refusal(token, SECRET, **wanted)
         else:
