@@ -185,9 +185,11 @@ def _servers(text: str, system: System) -> str:
 
 
 def misread(requests: Iterable[Any], system: System) -> str | None:
-    """Returns a sentence about the first command of these actions that a form would have changed or refused."""
+    """Returns a sentence about the first command of these actions that a form or the checker would misread."""
     commands = [request["command"] for request in requests if request.get("command") is not None]
     forms = binding_forms(system) if commands else ()
+    if not forms and any(hasattr(prop, "consistency") for prop in system.always):
+        return _misread_by_checker(commands)
     if forms and (others := [command for command in commands if not isinstance(command, str)]):
         return f'{others[0]!r:.40} is sent unchanged, but commands here are strings such as "{examples(system)[0]}".'
     for command in dict.fromkeys(commands) if forms else ():
@@ -196,6 +198,15 @@ def misread(requests: Iterable[Any], system: System) -> str | None:
                 return f'"{command:.40}" is sent exactly as written. Did you mean "{meant:.40}"?'
         except ScheduleError as error:
             return f"{error} Your command is sent exactly as written."
+    return None
+
+
+def _misread_by_checker(commands: Sequence[Any]) -> str | None:
+    """However a user's class reads a command, `linearizable` would not connect this write with the key's reads."""
+    spellings = _KEY_VERBS | {rf" *({_KEY}) +(\+=|\|=|=) *(.+)": r"\1\2\3"}
+    for command in commands:
+        if isinstance(command, str) and (meant := _rewritten(command, spellings)):
+            return f'The consistency checker would misread the key in "{command:.40}". Did you mean "{meant[0]:.40}"?'
     return None
 
 

@@ -396,6 +396,14 @@ def test_a_workload_that_would_be_misread_is_refused(workload):
         search(raft.cluster(3, clients=1), runs=1, workload=workload)
 
 
+@pytest.mark.parametrize("write", ["x = {n}", "put x {n}", "set x={n}"])
+def test_a_workload_that_only_the_checker_would_misread_is_refused(write):
+    with pytest.raises(ScheduleError, match=r'checker would misread .* Did you mean "x=1"'):
+        search(System(Deaf, nodes=1, clients=1, always=[linearizable()]), runs=1, workload=[write, "x"])
+    unchecked = System(Deaf, nodes=1, clients=1, always=[holds], replies="never")
+    assert search(unchecked, runs=5, workload=[write, "x"]).runs == 5
+
+
 def test_the_default_workload_uses_the_systems_own_commands():
     adding = as_task(store(ignoring(lambda sender, m: not m.command.startswith("add "))), Commands("add <value 5>"))
     adding.always = (holds,)
