@@ -85,14 +85,14 @@ def warn_of_types(schedule: Sequence[Action]) -> None:
     named = [action for action in schedule if action.get("type")]
     if not named or not is_called_by_user(or_by_command=True):
         return
-    known = set(_class_names(Message))
+    known = set(class_names(Message))
     for action in named:
         if (name := action["type"]) not in known:
             hint = spelling_hint(name, known)
             warn_user(f'{action["do"]} will have no effect, because no message class is called "{name}".{hint}')
 
 
-def _class_names(base: type[Message]) -> Iterator[str]:
+def class_names(base: type[Message]) -> Iterator[str]:
     for subclass in base.__subclasses__():
         yield subclass.__name__
-        yield from _class_names(subclass)
+        yield from class_names(subclass)

@@ -47,8 +47,10 @@ from typing import Any, NamedTuple
 
 from dslab.sim import Message, MessageRecord, Node, System, Trace
 from dslab.sim.node import handler_name
+from dslab.sim.plans import class_names
 from dslab.sim.records import records_of
 from dslab.sim.staging import staging_of
+from dslab.sim.user_warnings import warn_user
 
 from .placeholders import FIELD, fill_text
 from .placeholders import fill_in as fill_in
@@ -166,7 +168,8 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     found = Wording(_captions(classes, system), _of_messages(kinds, "label", staging.labels))
     node_tints = {node: _texts(texts) for node, texts in (staging.tints or {}).items() if node in classes}
     message_tints = {kind: texts for kind, texts in (staging.tints or {}).items() if kind not in classes}
-    found.tints = _with_fields(_of_nodes(classes, "tint") | node_tints)
+    _warn_of_unknown_tints(message_tints, classes)
+    found.tints = _with_fields(_of_nodes(classes, "tint")) | node_tints
     found.subjects = _with_fields(_of_nodes(classes, "subject"))
     found.message_tints = _of_messages(kinds, "tint", message_tints)
     found.message_subjects = _with_fields(_of_messages(kinds, "subject"))
@@ -178,6 +181,15 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     found.bold_notes = staging.bold_notes or ()
     found.order = [node for node in dict.fromkeys(staging.order or ()) if node in classes]
     return found
+
+
+def _warn_of_unknown_tints(names: Iterable[str], nodes: Iterable[str]) -> None:
+    """A staging may be shared, so it may name a type of message that this system never sends."""
+    known = set(class_names(Message))
+    for name in names:
+        if name not in known:
+            warn_user(f"Staging.tints names {name!r}, which is neither a type of message nor a node, such as "
+                      f"{next(iter(nodes))!r}")
 
 
 def node_wording(system: System) -> Wording:

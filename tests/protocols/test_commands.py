@@ -19,6 +19,7 @@ from dslab.protocols import crdt, dynamo, kv_store, offers, raft, rpc, shop, spa
 from dslab.sim import ScheduleError, Simulation
 from dslab.sim.case import Case
 from dslab.sim.commands import Commands, binding_forms, declared, examples, misread, tidied
+from dslab.view.captions import wording
 from dslab.widgets.checks.check_lab import CheckLab
 from tests.browser.course_labs import course_labs
 
@@ -59,6 +60,13 @@ def caught(call):
     with warnings.catch_warnings(record=True) as seen:
         warnings.simplefilter("always")
         return call(), seen
+
+
+@pytest.mark.parametrize("system", list(shipped_systems()))
+def test_a_protocol_gives_tints_only_to_names_that_exist(system):
+    trace = simulate(system, seed=1, until=0)
+    _, seen = caught(lambda: wording(trace, system))
+    assert [str(warning.message) for warning in seen] == []
 
 
 @pytest.mark.parametrize("system", list(shipped_systems()))

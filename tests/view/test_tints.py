@@ -199,6 +199,22 @@ def test_a_wrong_staging_is_named(wrong):
         run(System(Mine, 1), until=1)
 
 
+def test_a_staging_may_give_nodes_a_fixed_tint():
+    system = paxos.cluster()
+    first, second, third = system.servers[:3]
+    system.staging = Staging(tints={first: "boss", second: "worker", third: "worker"})
+    _, _, tints = run(system, until=100)
+    assert 0 != tints.of_node(first, {}) != tints.of_node(second, {}) == tints.of_node(third, {}) != 0
+
+
+def test_a_tint_for_an_unknown_name_gets_a_warning():
+    system = System(Node, 2)
+    system.staging = Staging(tints={"N1": "boss", "n2": "worker", "ClientReply": "{result}"})
+    with pytest.warns(UserWarning, match="names 'N1', which is neither") as seen:
+        run(system, until=1)
+    assert len(seen) == 1
+
+
 def test_wording_is_still_a_pair_and_its_copies_are_whole():
     trace, words, _ = run(transfer.bank(), until=100)
     captions, labels = words
