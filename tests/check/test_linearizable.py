@@ -266,6 +266,8 @@ def test_nothing_happened():
     ([op("a", "cas", 3, True, 0, 1)], "register", "a cas needs a pair [from to], not 3"),
     ([op("a", "txn", (("increment", "x", 1),), None, 0, None)], "multi-register", "[read|write key value]"),
     (["x=1"], "register", "item 0 of the history is not an operation"),
+    ("history.json", "register", "a list of operations or a Trace, but this is 'history.json'"),
+    ([Operation("a", "read", "x", None, 1, 0, 1, "OK")], "register", "has the status 'OK'; choose"),
 ])
 def test_errors_say_what_is_accepted(history, model, says):
     with pytest.raises(HistoryError) as error:

@@ -202,11 +202,14 @@ def operations(history: Any) -> list[Operation]:
     """
     if isinstance(history, Trace):
         history = history.history
-    if not isinstance(history, Iterable):
+    if isinstance(history, str) or not isinstance(history, Iterable):
         raise HistoryError(f"a history is a list of operations or a Trace, but this is {history!r:.60}")
     found, misplaced = [], None
     for number, entry in enumerate(history):
         if isinstance(entry, Operation):
+            if entry.status not in (OK, FAILED, UNKNOWN):
+                raise HistoryError(f"item {number} of the history has the status {entry.status!r:.40}; choose "
+                                   f'"{OK}", "{FAILED}" or "{UNKNOWN}"')
             found.append(entry)
             if entry.argument is not None and entry.result is None and entry.do == "read" and entry.status == OK:
                 misplaced = misplaced or entry
