@@ -109,6 +109,9 @@ def test_a_script_needs_no_first_line_and_a_wrong_one_is_named(run):
     (script := Path("start")).write_bytes(b"#!/bin/sh\r\n")
     script.chmod(0o755)
     assert r"'/bin/sh\r', which does not exist" in run("-w echo", script)["why"]
+    script.write_bytes(b"#!/usr/bin/env sh\r\n")
+    said = run("-w echo", script)["said"]
+    assert "Windows line endings" in said and "empty folder" not in said
 
 
 def test_only_paths_and_scripts_become_absolute(dslab):

@@ -67,7 +67,9 @@ def on_failure(flags: argparse.Namespace, trial: Trial) -> Iterator[str]:
             fault.kind == "kill" and 1000 * fault.start <= trial.time_us for fault in trial.inputs.faults):
         yield "A kill simulates a power failure: a server keeps only what it has saved in a file with fsync."
     if trial.verdict == ERROR and "before it answered 'init'" in trial.why and not answered(trial.history):
-        if re.search(r"go\.mod|main module|Cargo\.toml|package\.json", trial.why):
+        if re.search(r"(env: |its first line names ).*\\r", trial.why):
+            yield "The script has Windows line endings (CRLF). Save it with Unix line endings (LF)."
+        elif re.search(r"go\.mod|main module|Cargo\.toml|package\.json", trial.why):
             yield "Each server starts in an empty folder. Pass your source folder instead, as in `--bin .`."
         elif re.search(r"(?i)no such file|not found|cannot find|could not find|no module|unable to access", trial.why):
             yield ('Each server starts in an empty folder. Refer to a file as ./name in an argument, and as "$(dirname '
