@@ -63,3 +63,10 @@ def test_a_program_that_ends_is_told_from_one_that_is_crashed(servers):
     says = narrate(reading)
     assert [says[e.id][0] for e in reading.events if e.kind == "crash"] == ["n0's program exits", "n0 crashes"]
     assert "exited" not in scene.scene_at(reading, len(reading.events)).nodes["n0"].state
+
+
+def test_a_client_that_gives_up_is_not_said_to_resend(servers):
+    trace = simulate(servers("pass"), seed=1, schedule=ASK, until=6_000)
+    headlines = [headline for headline, _ in narrate(read(trace)).values()]
+    assert trace.history[0]["result"] == "failed"
+    assert not any("resends" in headline for headline in headlines)

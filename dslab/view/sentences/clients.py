@@ -41,6 +41,8 @@ class Clients(Teller):
             return None
         contact, previous = self.scene.nodes[me].fields.get("contact"), self.facts.before.get(me, {}).get("contact")
         if event.kind == "timer":
+            if "command" in changed or "number" in changed:
+                return None  # it gives up instead of asking again, which `complete` tells
             if why := self.scene.silence(me, str(previous)):
                 does = "resends its request" if contact == previous else f"tries {contact} instead"
                 return say(f"{me} {does}", with_cause(f"It has no result from {previous}", me, why))
