@@ -122,8 +122,8 @@ class _Table:
         """Names the columns that grading does not read."""
         unread = [name for name in self.headings if name not in ("", "student", "name", "code", "version", *self.parts)]
         if marks := [name for name in unread if QUESTION_HEADING.match(name)]:
-            yield (f"{self.path}: the marks under {', '.join(map(self._written, marks))} count once you name this file "
-                   "under `marks` in the semester file.")
+            yield (f"{self.path}: the marks under {', '.join(map(self._written, marks))} count only if this file "
+                   "is named under `marks` in the semester file.")
         if others := [self._written(name) for name in unread if name not in marks]:
             yield f"{self.path}: these columns were not read: {', '.join(others)}."
 

@@ -30,7 +30,13 @@ from dslab.semester.teams import FormerTeams
 
 @dataclass
 class Week:
-    """One notebook's share of the semester. `files` are all that it names, and `counted` is the work that counts it."""
+    """One notebook's share of the semester.
+
+    Attributes:
+        counted: the work that counts it.
+        marks: the tables of marks that it names.
+        files: all other files that it names.
+    """
 
     reports: Path
     column: str
@@ -38,6 +44,7 @@ class Week:
     counted: Sequence[tuple[Work, Source]] = ()
     worksheet: Path | None = None
     assignment: Path | None = None
+    marks: list[Path] = field(default_factory=list)
     files: list[Path] = field(default_factory=list)
     notes: list[Doubt] = field(default_factory=list)
 
@@ -80,7 +87,8 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
     for work, source in week.counted:
         source.path = week.reports
         week.worksheet = week.worksheet or source.section.path("worksheet")
-        week.files += [path for kind in ("marks", "extensions", "worksheet") for path in source.section.paths(kind)]
+        week.marks += source.section.paths("marks")
+        week.files += [path for kind in ("extensions", "worksheet") for path in source.section.paths(kind)]
         if isinstance(work.section.values.get("teams"), str):
             week.files += work.section.paths("teams")
     return week

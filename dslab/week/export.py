@@ -39,6 +39,9 @@ class WeeklyExport:
         worksheet = None if week.worksheet and self.kept.is_superseded(week.worksheet) else week.worksheet
         self.table = options.gradebook or worksheet or self._earlier_table()
         refuse_handed_in(filter(None, [*week.files, self.table, *marks_files_in(week.reports)]), options.hand_ins)
+        # The lecturer may type an exam's answers and marks into one table, and pass that table as a hand-in.
+        downloads = [path for path in options.hand_ins if path.is_dir() or path.suffix.lower() == ".zip"]
+        refuse_handed_in(week.marks, downloads)
         if self.table and is_same(self.table, week.reports / FILLED):
             raise GradebookError(f"`week` overwrites {self.table}: save your platform's table under a different name")
         self.roster: Roster | None = None

@@ -98,3 +98,19 @@ def test_an_older_file_from_canvas_does_not_replace_the_newer_one():
     assert marks()["a"] == ("6", "final")
     assert marks("old")["a"] == ("6", "final")
     assert marks()["a"] == ("6", "final")
+
+
+@pytest.mark.parametrize(("table", "hand_in"), [("typed.csv", "typed.csv"), ("in/typed.csv", "in")])
+def test_typed_answers_may_include_marks_unless_they_lie_in_a_folder_of_hand_ins(table, hand_in, capsys):
+    Path("mine.md").write_text(MINE)
+    write_exams("--problems", "mine.md")
+    rows = sheet(Path(), "exams/answers.csv")
+    lines = [",".join([*rows[0], "Q2"])]
+    lines += [",".join([*(cell or "-" for cell in row.values()), "7"]) for row in rows]
+    Path(table).write_text("\n".join(lines))
+    Path("semester.toml").write_text(f'{PLAN}marks = ["{table}"]\n')
+    if hand_in == table:
+        assert marks(hand_in) == dict.fromkeys("abc", ("7", "final"))
+    else:
+        assert run("week", "midterm", hand_in) == 2
+        assert "typed.csv is among the hand-ins" in capsys.readouterr().err
