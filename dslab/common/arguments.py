@@ -12,11 +12,19 @@ _Number = TypeVar("_Number", int, float)
 
 
 class Parser(argparse.ArgumentParser):
-    """An argument parser that ends with status 2 and one line saying what is accepted."""
+    """An argument parser that ends with status 2 and one line saying what is accepted.
+
+    Attributes:
+        other_settings: says where the settings without a flag belong, after an unknown argument.
+    """
+
+    other_settings = ""
 
     def error(self, message: str) -> NoReturn:
         if message.startswith("unrecognized arguments"):
             message += f"; `{self.prog} --help` lists the valid arguments"
+            if self.other_settings:
+                message += f". {self.other_settings}"
         self.exit(2, f"{self.prog}: {message}\n")
 
 

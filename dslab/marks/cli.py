@@ -47,8 +47,8 @@ _DOWNLOAD_AGAIN = ("If anyone has entered marks since you downloaded the table, 
                    "command first.")
 NO_UPLOAD = "nothing to upload yet, because the platform's column has a different maximum"
 _NO_FILE = "no semester file names these reports; to apply its deadline and other rules, pass --semester"
-WHERE_RULES_ARE = ("Deadlines, penalties and all other rules come from the semester file. The markers' files count "
-                   "while they lie in the reports folder.")
+RULES_HAVE_NO_FLAGS = "Deadlines, penalties and all other rules come from the semester file."
+WHERE_RULES_ARE = f"{RULES_HAVE_NO_FLAGS} The markers' files count while they lie in the reports folder."
 
 Data = dict[str, Any]
 
@@ -158,6 +158,7 @@ def _parser() -> Parser:
         description="Enter the points for graded hand-ins into a gradebook exported from a learning platform.",
         epilog=WHERE_RULES_ARE,
     )
+    parser.other_settings = RULES_HAVE_NO_FLAGS
     parser.add_argument("reports", type=Path, metavar="REPORTS_FOLDER", help="the folder written by grade --out")
     parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv",
                         help="the gradebook, as exported from your platform; without one, a copy of grades.csv with "

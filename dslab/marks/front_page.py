@@ -246,6 +246,7 @@ class Overview:
             f"{visible(row['label'], 120)}: not graded, because {visible(' '.join(row['problem'].split()), 400)}"
             for row in self.rows
             if "problem" in row and "on_paper" not in row and row.get("reasons", ())[:1] == (reason.kind,)
+            if reason.kind == "problem" or "replaced_by" not in row
         ]
 
     def without_held(self, lines: Sequence[str]) -> list[str]:

@@ -20,7 +20,7 @@ from dslab.common.outputs import Output, OutputError
 from dslab.grading import cli as grade
 from dslab.grading.download import Download
 from dslab.grading.reading.discovery import Found
-from dslab.marks.cli import NO_UPLOAD, WHERE_RULES_ARE, Exported, hold_unexported
+from dslab.marks.cli import NO_UPLOAD, RULES_HAVE_NO_FLAGS, WHERE_RULES_ARE, Exported, hold_unexported
 from dslab.marks.export_record import Export
 from dslab.marks.front_page import Overview, front_page_in
 from dslab.marks.holds.doubts import Doubt
@@ -53,6 +53,7 @@ def _parser() -> Parser:
         "have marked answers by hand.",
         epilog=f"{WHERE_RULES_ARE} The exit status is 1 if the machine failed, and 2 if a file cannot be used.",
     )
+    parser.other_settings = RULES_HAVE_NO_FLAGS
     add = parser.add_argument
     add("name", metavar="NAME", help="a section such as 02-consensus, a workshop, or an exam such as midterm")
     add(

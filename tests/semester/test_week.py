@@ -196,7 +196,7 @@ def test_the_instructors_notebook_comes_from_the_sources_and_is_not_left_behind(
         ("02-consensus in --assignment own/sums.ipynb", "is not the notebook"),
         ("sums in/u1.ipynb", "all the hand-ins"),
         ("sums in --gradebook lost.csv", "lost.csv"),
-        ("sums in --due 2026-10-30", "unrecognized arguments"),
+        ("sums in --due 2026-10-30", "valid arguments. Deadlines, penalties and all other rules come from"),
         ("sums in --out class.csv", "is a file"),
         ("sums broken.zip", "download it again"),
         ("sums in --out . --gradebook gradebook.csv", "under a different name"),
@@ -240,3 +240,12 @@ def test_every_folder_of_a_new_semester_file_is_found(tmp_path):
     for folder in (tmp_path / "reports").iterdir():
         found = read_week(tmp_path / "semester.toml", folder.name, None)
         assert found.counted and found.reports == folder
+
+
+@pytest.mark.slow
+def test_a_broken_attempt_that_was_replaced_does_not_explain_a_hold(week):
+    add_to_zip("Student One_1_assignsubmission_file/sums.ipynb", '{"cells": [')
+    write("semester.toml", SEMESTER.replace("late_penalty =", "#").replace("due =", "#"))
+    said = week("sums all.zip in")
+    assert "Student One: a written answer has no mark" in said
+    assert "not graded, because" not in said
