@@ -16,7 +16,7 @@ from dslab.protocols import raft
 
 from .assertions import expect
 from .course_labs import course_labs
-from .tabs import choose_item
+from .tabs import choose_item, open_menu
 from .test_exam import opened
 
 ZOOMED = {"width": 320, "height": 256}  # 1280 x 1024 at 400%, as WCAG 1.4.10 has it
@@ -118,6 +118,12 @@ def test_a_lab_and_the_course_panel_work_at_400_percent(page, write_notebook, ru
     page.set_viewport_size(ZOOMED)
     expect(panel).to_be_hidden()
     page.wait_for_function("document.querySelector('.dslab-lab')?.offsetWidth > 240")
+    menu = open_menu(lab)
+    expect(menu.get_by_role("menuitem").first).to_be_focused()
+    assert page.evaluate(IS_FOCUS_SEEN)
+    page.keyboard.press("Escape")
+    expect(lab.locator("[data-control=menu]")).to_be_focused()
+    assert page.evaluate(IS_FOCUS_SEEN)
     choose_item(lab, "Fill the window")
     lab.locator(".dslab-node[data-node=n2]").click()
     lab.get_by_role("menuitem", name="Crash").first.click()

@@ -1,7 +1,7 @@
 // The Menu at the end of the row for time, in labs and in charts.
 
 import { h, icon, setAttrs } from "../shared/format.js";
-import { OWN_KEYS } from "../shared/host.js";
+import { OWN_KEYS, scrollIntoSight } from "../shared/host.js";
 
 /**
  * @typedef {object} MenuItem
@@ -46,7 +46,10 @@ export function createMenu(root, groups, refused = () => {}) {
     doc.addEventListener("pointerdown", closeFromOutside, true);
     const above = el.getBoundingClientRect().bottom - root.getBoundingClientRect().top;
     el.style.maxHeight = above > 0 ? `${above - MENU_MARGIN_PX}px` : "";
-    el.querySelector("button").focus({ preventScroll: true });
+    const first = el.querySelector("button");
+    first.focus({ preventScroll: true });
+    // The menu opens upwards, so at high zoom all of it can lie above the window.
+    scrollIntoSight(first);
   }
 
   /** Returns whether it was open. */
@@ -76,6 +79,7 @@ export function createMenu(root, groups, refused = () => {}) {
     }
     if (next) next.focus();
     else if (!["Enter", " ", "Shift", "Control", "Alt", "Meta"].includes(event.key)) close();
+    if (event.key === "Escape") scrollIntoSight(button);
   }
 
   /** @param {EventTarget | null} target */
