@@ -15,6 +15,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
 from .bytecode import is_own
+from .client import Client
 from .errors import ScheduleError
 from .user_warnings import is_called_by_user, warn_user
 
@@ -36,6 +37,7 @@ SLOTS = {
 }
 _SLOT = re.compile(r"<(\S+) ([^>]*)>")
 _KEY_VERBS = {rf"(?:put|set|write) +({_KEY})(?: *= *| +)(.+)": r"\1=\2", rf"(?:get|read) +({_KEY})": r"\1"}
+_SPACED_WRITES = {rf" *({_KEY}) +(\+=|\|=|=) *(.+)": r"\1\2\3"}
 _KEYLESS_VERBS = {r"get": "read", r"(?:put|set) +(\S+)": r"write \1"}
 
 
@@ -188,7 +190,7 @@ def misread(requests: Iterable[Any], system: System) -> str | None:
     """Returns a sentence about the first command of these actions that a form or the checker would misread."""
     commands = [request["command"] for request in requests if request.get("command") is not None]
     forms = binding_forms(system) if commands else ()
-    if not forms and any(hasattr(prop, "consistency") for prop in system.always):
+    if not forms and _reaches_checker(system):
         return _misread_by_checker(commands)
     if forms and (others := [command for command in commands if not isinstance(command, str)]):
         return f'{others[0]!r:.40} is sent unchanged, but commands here are strings such as "{examples(system)[0]}".'
@@ -201,9 +203,16 @@ def misread(requests: Iterable[Any], system: System) -> str | None:
     return None
 
 
+def _reaches_checker(system: System) -> bool:
+    """Tells whether a consistency checker reads the commands as they are written."""
+    is_checked = any(hasattr(prop, "consistency") for prop in system.always)
+    # A client with its own `invoke` may translate a command before the history records it.
+    return is_checked and all(getattr(system.classes[name], "invoke", None) is Client.invoke for name in system.clients)
+
+
 def _misread_by_checker(commands: Sequence[Any]) -> str | None:
-    """However a user's class reads a command, `linearizable` would not connect this write with the key's reads."""
-    spellings = _KEY_VERBS | {rf" *({_KEY}) +(\+=|\|=|=) *(.+)": r"\1\2\3"}
+    """Returns a sentence about the first command in which `linearizable` would find the wrong key."""
+    spellings = _KEY_VERBS | _SPACED_WRITES
     for command in commands:
         if isinstance(command, str) and (meant := _rewritten(command, spellings)):
             return f'The consistency checker would misread the key in "{command:.40}". Did you mean "{meant[0]:.40}"?'

@@ -27,6 +27,7 @@ from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.liveness import expected_replies
 from dslab.commands import check as check_command
 from dslab.commands import explore as explore_command
+from dslab.protocols import chain
 from dslab.sim.commands import Commands, as_task
 from dslab.sim.errors import ScheduleError
 
@@ -402,6 +403,45 @@ def test_a_workload_that_only_the_checker_would_misread_is_refused(write):
         search(System(Deaf, nodes=1, clients=1, always=[linearizable()]), runs=1, workload=[write, "x"])
     unchecked = System(Deaf, nodes=1, clients=1, always=[holds], replies="never")
     assert search(unchecked, runs=5, workload=[write, "x"]).runs == 5
+
+
+def test_a_client_may_translate_its_own_commands_for_the_checker():
+    class Translator(Client):
+        def invoke(self, command, to):
+            super().invoke(command.removeprefix("put ").removeprefix("get ").replace(" ", "="), to)
+
+    system = System(Register, nodes=1, clients=1, client=Translator, always=[linearizable()])
+    assert search(system, runs=2, workload=["put x {n}", "get x"]).passed
+
+
+def test_a_search_warns_if_the_protocols_own_checker_would_misread_the_workload():
+    class Own(chain.Server):
+        pass
+
+    with pytest.warns(UserWarning, match="checker would misread"):
+        found = find_failure(chain.cluster(server=Own), 1, until=600, workload=["put x {n}"], progress=False)
+    assert "The workload was not understood" in found.text
+
+
+def test_a_search_warns_of_a_misread_command_in_a_known_case():
+    case = Case("spaces", "A write with spaces.", [at(500, "request", command="x = 1")], until=600)
+    with pytest.warns(UserWarning, match='Did you mean "x=1"'):
+        find_failure(raft.cluster(3), 0, cases=[case], progress=False)
+
+
+@pytest.mark.parametrize(
+    ("workload", "is_misspelt"),
+    [
+        (["x={i}", "y={i}", "x"], True),
+        (lambda random, number: "x={number}", True),
+        (["x={n}", "x"], False),
+        (["x={a}", "x={b}"], False),
+        (['x={"a": 1}', "x={}", '{"x": "y={a}"}'], False),
+    ],
+)
+def test_a_search_warns_of_a_placeholder_that_it_does_not_fill(workload, is_misspelt, recwarn):
+    search(System(Register, nodes=1, clients=1, always=[holds]), runs=2, workload=workload)
+    assert ["always writes the same value" in str(warning.message) for warning in recwarn] == [True] * is_misspelt
 
 
 def test_the_default_workload_uses_the_systems_own_commands():

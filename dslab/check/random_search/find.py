@@ -21,7 +21,7 @@ from .display import Progress, progress_line
 from .judge import Judge
 from .result import SearchResult, summarise
 from .runs import Search
-from .workload import WRITES_AND_READS, Workload, noting
+from .workload import WRITES_AND_READS, Workload, noting, warn_of_placeholder
 
 LONGEST_MS = 10_000_000
 
@@ -84,18 +84,17 @@ def find_failure(
     chosen, drawn_from = _choose_actions(system, offer, kinds, workload)
     commands, requests = noting(drawn_from)
     users_requests = _checked_if_from_user(requests, workload, system)
-    judge = Judge(_with_promises(system, offer) if offer else system)
-    found = _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
-    return _with_commands_checked(found, system, users_requests, cases)
+    judged = _with_promises(system, offer) if offer else system
+    found = _run_search(Search(Judge(judged), chosen, commands, until, events), runs, seed, cases, shorten, progress)
+    asked = _checked_after_search(users_requests, cases, system)
+    return _with_misreading(found, warn_of_commands(asked, judged))  # it counts frames, so no helper may call it
 
 
-def _with_commands_checked(
-    found: SearchResult, system: System, requests: Sequence[Any], cases: Sequence[Case]
-) -> SearchResult:
-    """A workload that is a function has shown its commands only once the search is over."""
+def _checked_after_search(requests: Sequence[Any], cases: Sequence[Case], system: System) -> list[Any]:
+    """Checks the requests, which a workload function has shown only by now. Returns them with the cases' actions."""
     _refuse_misread(requests, system)
-    asked = [*requests, *(action for case in cases for action in case.schedule)]
-    return _with_misreading(found, warn_of_commands(asked, system))
+    warn_of_placeholder(requests)
+    return [*requests, *(action for case in cases for action in case.schedule)]
 
 
 def _offer_of(system: System) -> Any:

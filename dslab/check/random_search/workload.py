@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import inspect
+import re
 from collections.abc import Callable, Mapping, Sequence
 from random import Random
 from typing import Any
 
 from dslab.sim import ScheduleError
+from dslab.sim.user_warnings import warn_user
 
 Commands = Callable[[Random, int], Any]
 Workload = Commands | Sequence[Any]
 WRITES_AND_READS = ("x={n}", "x")
 MOST_NOTED = 10_000  # requests of a function; it has shown all its forms by then
+_UNFILLED_WRITE = re.compile(r"[^={}]+=(?P<placeholder>\{[A-Za-z_]\w*\})")  # "x={i}", but no JSON
 
 
 def read_workload(workload: Workload) -> Commands:
@@ -58,6 +61,19 @@ def noting(workload: Workload) -> tuple[Commands, list[dict[str, Any]]]:
         return given
 
     return noted, requests
+
+
+def warn_of_placeholder(requests: Sequence[Mapping[str, Any]]) -> None:
+    """Warns of writes such as "x={i}". If the names in braces differ, they are probably values, such as sets."""
+    commands = [request.get("command") for request in requests]
+    matches = [_UNFILLED_WRITE.fullmatch(command) for command in commands if isinstance(command, str)]
+    writes = [match for match in matches if match]
+    placeholders = {write["placeholder"] for write in writes}
+    if len(placeholders) == 1:
+        warn_user(
+            f'"{writes[0].string:.40}" is sent exactly as written, so it always writes the same value. To write the '
+            'number of the request, use "{n}" in a list of commands, or an f-string in a function.'
+        )
 
 
 def as_request(item: Any) -> dict[str, Any]:
