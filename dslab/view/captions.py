@@ -41,7 +41,7 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -49,7 +49,7 @@ from dslab.sim import Message, MessageRecord, Node, System, Trace
 from dslab.sim.node import handler_name
 from dslab.sim.plans import class_names
 from dslab.sim.records import records_of
-from dslab.sim.staging import staging_of
+from dslab.sim.staging import Texts, staging_of
 from dslab.sim.user_warnings import warn_user
 
 from .placeholders import FIELD, fill_text
@@ -167,8 +167,7 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     staging = staging_of(*dict.fromkeys(classes.values()), system=system)
     found = Wording(_captions(classes, system), _of_messages(kinds, "label", staging.labels))
     node_tints = {node: _texts(texts) for node, texts in (staging.tints or {}).items() if node in classes}
-    message_tints = {kind: texts for kind, texts in (staging.tints or {}).items() if kind not in classes}
-    _warn_of_unknown_tints(message_tints, classes)
+    message_tints = _staged_message_tints(staging.tints or {}, classes)
     found.tints = _with_fields(_of_nodes(classes, "tint")) | node_tints
     found.subjects = _with_fields(_of_nodes(classes, "subject"))
     found.message_tints = _of_messages(kinds, "tint", message_tints)
@@ -183,13 +182,23 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     return found
 
 
-def _warn_of_unknown_tints(names: Iterable[str], nodes: Iterable[str]) -> None:
-    """A staging may be shared, so it may name a type of message that this system never sends."""
-    known = set(class_names(Message))
-    for name in names:
-        if name not in known:
-            warn_user(f"Staging.tints names {name!r}, which is neither a type of message nor a node, such as "
-                      f"{next(iter(nodes))!r}")
+def _staged_message_tints(tints: Mapping[str, Texts], nodes: Collection[str]) -> dict[str, Texts]:
+    """Returns the tints that are not for nodes, and warns of a name that fits nothing.
+
+    A staging may be shared, so it may name a type of message that this system never sends, or a node that only a larger
+    system has. An unknown name in lower case is taken for such a node.
+    """
+    types = set(class_names(Message))
+    staged = {}
+    for name, texts in tints.items():
+        is_node = name in nodes or (name.islower() and name not in types)
+        if is_node:
+            continue
+        if name not in types:
+            example = next(iter(nodes))
+            warn_user(f"Staging.tints names {name!r}, which is neither a message type nor a node such as {example!r}")
+        staged[name] = texts
+    return staged
 
 
 def node_wording(system: System) -> Wording:

@@ -215,6 +215,14 @@ def test_a_tint_for_an_unknown_name_gets_a_warning():
     assert len(seen) == 1
 
 
+def test_a_staging_may_tint_a_node_that_only_a_larger_system_has(recwarn):
+    system = System(Node, 2)
+    system.staging = Staging(tints={"n5": "worker", "backup": "spare"})
+    _, words, _ = run(system, until=1)
+    assert not recwarn.list
+    assert not words.message_tints, "the arrows would lose their senders' colours"
+
+
 def test_wording_is_still_a_pair_and_its_copies_are_whole():
     trace, words, _ = run(transfer.bank(), until=100)
     captions, labels = words
