@@ -238,6 +238,13 @@ class Overview:
             found = _reasons_without_class(self.rows, self.doubts)
         return [replace(reason, details=self._details(reason)) for reason in found]
 
+    def count_held_members(self) -> int:
+        """Returns how many students the list of doubts holds if any hand-in is a team's, and otherwise 0."""
+        matches = self._settled.matches.values() if self._settled else ()
+        if not any(match.clear and len(match.rows) > 1 for match in matches):
+            return 0
+        return len({student for reason in self.reasons if reason.is_hold for student in reason.students})
+
     def _details(self, reason: Reason) -> list[str]:
         """Returns an entry's sentences. If it has none, the grader's own words say what is wrong with each hand-in."""
         if reason.details:

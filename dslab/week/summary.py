@@ -19,6 +19,9 @@ def _results(overview: Overview) -> str:
     states = Counter(row["state"] for row in overview.rows)
     counts = ", ".join(f"{states[state]} {words}" for state, words in _STATES.items() if states[state])
     parts = [counts or "no hand-ins"]
+    held_members = overview.count_held_members()
+    if held_members > states["held"]:  # a team has one row, whereas the list below names each of its members
+        parts.append(f"{held_members} held if each team member is counted")
     if late := sum("late" in row for row in overview.rows if row["state"] in ("final", "held")):
         parts.append(f"{late} late")
     if states["final"] > states["held"]:  # otherwise, the few final marks say little about the class

@@ -172,6 +172,14 @@ def test_marks_count_without_a_semester_file_or_a_gradebook(week):
 
 
 @pytest.mark.slow
+def test_the_headline_also_counts_the_members_of_a_held_team(week):
+    write("semester.toml", SEMESTER + 'teams = { Owls = ["u1", "u2"] }\n')
+    said = week("sums in")
+    assert "sums: 1 held; 2 held if each team member is counted\n" in said
+    assert "held: Student One, Student Two:" in said
+
+
+@pytest.mark.slow
 def test_the_instructors_notebook_comes_from_the_sources_and_is_not_left_behind(week, monkeypatch):
     used = {}
 
