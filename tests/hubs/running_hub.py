@@ -209,7 +209,7 @@ def try_login(student):
     student.page.get_by_label("Username").fill(USER)
     student.page.get_by_label("Password").fill(student.token)
     student.page.keyboard.press("Enter")
-    student.page.wait_for_url("**/hub/home")
+    student.page.wait_for_url(f"{student.address}/hub/home")  # in full, because the login page's address ends alike
     return "the student's server starts, and the student logs in"
 
 
