@@ -113,7 +113,8 @@ def test_it_holds_the_chosen_parts_and_keeps_other_files(site):
 
 
 def test_only_the_presenters_decks_have_the_speakers_notes(site):
-    presenter, note = site.with_name(f"{site.name}-presenter"), b"Point to index 2, where the terms agree."
+    presenter = site.with_name(f"{site.name}-presenter")
+    note = b"At index 3 they differ, so the follower deletes"  # the manual quotes the sentence before this one
     assert note in (presenter / "slides" / "2.4.html").read_bytes()
     assert (presenter / "4.2.html.kept").read_text() == f"{OLD_NOTE} edited"
     assert presenter.stat().st_mode & 0o777 == 0o700
