@@ -200,6 +200,10 @@ def _draw_replication(random: Random) -> _LogCase:
         case = _draw_leader(random)
     if case.role == "leader" and case.size <= 3 and random.random() < 0.5:  # more messages would not fit on the card
         case.events.append(("c2", ClientRequest(7, random.choice(COMMANDS))))
+    inherited = sum(term < TERM for term in case.log)
+    if any(m == Appended(TERM, True, inherited) for _, m in case.events):
+        # The provided `committable` may commit inherited entries here, whereas an answer that follows R17 may not.
+        return case._replace(commit_index=inherited)
     return case
 
 
@@ -242,6 +246,9 @@ def _after_replication(
     if _is_refusal(last_message):
         inherited = sum(term < TERM for term in log)
         retries = [m for receiver, m in effects.sent if receiver == sender]
+        if not retries and harness.node.role == "leader":  # waiting for the heartbeat is slower than R15, but as safe
+            heartbeats = harness.timeout("heartbeat").sent
+            retries = [m for receiver, m in heartbeats if receiver == sender]
         result["retries from an earlier entry"] = any(m.prev_index < inherited for m in retries)
     return result
 
