@@ -57,7 +57,11 @@ def test_a_missing_case_leaves_a_survivor(monkeypatch):
     monkeypatch.setenv(GRADING, "1")
     monkeypatch.setenv(HIDDEN_CHECK, "1")
     monkeypatch.setattr("gc.freeze", lambda: None)
-    monkeypatch.setattr(logout, "CASES", [case for case in logout.CASES if case.arguments[2] != 660])
+    cases = [case for case in logout.CASES if case.arguments[2] != 660]
+    monkeypatch.setattr(logout, "CASES", cases)
+    # The generated histories would supply the missing case.
+    specification = logout.SPECIFICATION._replace(draw=lambda random: random.choice(cases).arguments)
+    monkeypatch.setattr(logout, "SPECIFICATION", specification)
     [verdicts] = [sweep(*exercise) for exercise in exercises(["deny-tokens"])]
     [problem] = problems(verdicts, {})
     assert "now <= token['exp'] + 60" in problem
