@@ -137,14 +137,22 @@ def empty_events_are_harmless(history, marks, random):
 
 
 def no_entry_is_swallowed(history, marks, random):
-    """If a penalised mark is final, it would be lower without any one of its extensions."""
-    is_penalised = marks[0] and not history.decided_on and "Points deducted" in lab.feedback(history.uploader)
-    if not (history.extensions and is_penalised):
+    """If the mark of a late hand-in is final, it would be lower without any one of its extensions.
+
+    If late days covered the whole delay, the loss may instead fall on the second lab, which needs those days too.
+    """
+    deductions = re.findall(r"Points deducted: (\d+(?:\.\d+)?)", lab.feedback(history.uploader))
+    is_late = marks[0] and not history.decided_on and deductions
+    if not (history.extensions and is_late):
         return True
     fewer = deepcopy(history)
     fewer.extensions.pop(random.randrange(len(fewer.extensions)))
     with in_a_copy():
-        return (fewer.grade()[0] or 0) < marks[0]
+        first_lab, _, second_lab, _ = fewer.grade()
+    is_penalised = any(float(points) > 0 for points in deductions)
+    if not is_penalised and first_lab == marks[0]:
+        return (second_lab or 0) < (marks[2] or 0)
+    return (first_lab or 0) < marks[0]
 
 
 INVARIANTS = (decisions_lapse, rows_add_up, teams_are_symmetric, empty_events_are_harmless, no_entry_is_swallowed)
