@@ -10,7 +10,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from dslab.check.exercises.modules import module_name, written_files
+from dslab.check.exercises.modules import module_name, top_level, written_files
+from dslab.check.exercises.own_work import BUILDS
 from dslab.common.public_list import HIDDEN, lines_to_add, list_beside
 from dslab.grading.reading import regions
 from dslab.grading.reading.hand_in_file import HandIn, HandInCell, HandInError
@@ -49,7 +50,8 @@ def find_unlisted(folder: Path, cells: Sequence[HandInCell], known: Collection[s
     skipped = {*known, *written_files(cell.source for cell in code)}
     answered = [_without_hidden_tests(cell) for cell in code]
     public = named_files(folder, shown)
-    public += [name for name in named_files(folder, prose) if not name.lower().endswith(_ONLY_TO_LOOK_AT)]
+    in_prose = named_files(folder, prose, without=_suggested_modules(folder, cells, prose))
+    public += [name for name in in_prose if not name.lower().endswith(_ONLY_TO_LOOK_AT)]
     # An answer needs the same data as the model answer, and a module that the task offers by name.
     for name in named_files(folder, answered):
         if not name.endswith(".py") or any(f"`{module_name(name)}" in text for text in prose):
@@ -78,6 +80,17 @@ def checked_beside(path: Path, notebook: HandIn, *, trusts_list: bool = True) ->
     if advice := unlisted.advice(str(list_beside(path))):
         raise HandInError(advice)
     return beside
+
+
+def _suggested_modules(folder: Path, cells: Sequence[HandInCell], prose: Sequence[str]) -> set[str]:
+    """Return the modules that a build's prose names, because it suggests them for the students' own files.
+
+    A lecturer who took our advice to list their own `raft.py` would give it out, and it would replace every student's.
+    """
+    answer_ids = {f"{build}-exercise" for build in BUILDS}
+    if not any(cell.id in answer_ids for cell in cells):
+        return set()
+    return {top_level(name) for name in named_files(folder, prose) if name.endswith(".py")}
 
 
 def _is_withheld(cell: HandInCell) -> bool:
