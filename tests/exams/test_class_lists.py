@@ -88,9 +88,13 @@ def test_struck_out_questions_and_a_mark_for_one_question(tmp_path, capsys):
     def run(*arguments):
         return main(list(map(str, arguments)))
 
-    def fill(*more):
-        status = run("gradebook", out, book, "--column", "M", "--out", tmp_path / "filled.csv", *more)
-        return status or [float(row["M"]) for row in rows(tmp_path / "filled.csv")]
+    def fill(**rules):
+        semester = tmp_path / "semester.toml"
+        work = {"name": "M", "reports": "out", "weight": 1, **rules}
+        lines = [f"{key} = {json.dumps(value)}" for key, value in work.items()]
+        semester.write_text("\n".join([f"class = '{book}'", "[[work]]", *lines]), "utf-8")
+        status = run("gradebook", out, book, "--column", "M", "--out", tmp_path / "filled.csv", "--semester", semester)
+        return status or [float(row["M"]) if row["M"] else None for row in rows(tmp_path / "filled.csv")]
 
     book, exams, out = LISTS / "persian-name.csv", tmp_path / "exams", tmp_path / "out"
     assert run("exam", "midterm", "--students", book, "--seed", "a long secret phrase", "--out", exams) == 0
@@ -101,17 +105,19 @@ def test_struck_out_questions_and_a_mark_for_one_question(tmp_path, capsys):
     assert run("grade", exams / "notebooks", "--assignment", exams, "--out", out) == 0 and fill() == [0, 0]
     own = next(one for one, other in zip(first["questions"], second["questions"], strict=True)
                if one["template"] != other["template"])
-    assert fill("--strike", own["template"]) == [6, 0] and "1 of 2 hand-ins contain it" in capsys.readouterr().err
+    assert fill(strike=own["template"]) == [6, 0] and "1 of 2 hand-ins contain it" in capsys.readouterr().err
     page = next(page for file in (out / "students").iterdir() if PERSIAN in (page := file.read_text("utf-8")))
     assert "is struck out. You get 6 of 6 points for it instead of 0." in page and "U+200C" not in page
     part = [round(6 / len(exam["questions"][2]["parts"]), 2) for exam in (first, second)]
-    assert fill("--drop", "strike", "--strike", "3a") == 2 and "a different task" in capsys.readouterr().err
-    tasks = [f"--strike={exam['questions'][2]['template']}:a" for exam in (first, second)]
-    assert fill("--drop", "strike", *tasks) == part
-    assert fill("--strike", "question-3") == [6, 6] and fill("--struck", "average") == [0, 0]
-    assert fill("--strike", "15") == 2 and "no hand-in has such a question" in capsys.readouterr().err
+    assert fill(strike="3a") == [None, None] and "a different task" in capsys.readouterr().err
+    tasks = [f"{exam['questions'][2]['template']}:a" for exam in (first, second)]
+    assert fill(strike=tasks) == part
+    assert fill(strike="question-3") == [6, 6] and fill(strike="question-3", struck="average") == [0, 0]
+    assert fill(strike="15") == 2 and "no hand-in has such a question" in capsys.readouterr().err
     (tmp_path / "appeal.csv").write_text("student,question,points\nPlain Person,question-4,5\n")
-    assert fill("--struck", "full", "--marks", tmp_path / "appeal.csv") == [6, 11]
+    assert fill(strike="question-3", struck="full", marks="appeal.csv") == [6, 11]
     (exams / "notebooks" / f"{folder.entries[0]['file']}.ipynb").write_text(json.dumps(sat(first)))
     assert run("grade", exams / "notebooks", "--assignment", exams, "--out", out) == 0
+    assert [row["score"] for row in rows(out / "grades.csv")] == ["", ""]  # held until the rules are applied again
+    assert fill(strike="question-3", marks="appeal.csv") == [84, 11]
     assert sorted(row["score"] for row in rows(out / "grades.csv")) == ["11", "84"]

@@ -16,9 +16,11 @@ from dslab.exams.variants import variant
 from dslab.marks.exam_tasks import Tasks
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.steps.striking import strike_doubts, with_strikes
+from tests.marks import saved_rules
 
 pytestmark = pytest.mark.slow
 CONFIRMATIONS = "raft_commits/confirmations"
+GRADEBOOK = ["gradebook", "R", "class.csv", "--column", "M", "--out", "filled.csv"]
 # What a template draws within one task: numbers, names, and a few settings.
 DRAWN = re.compile(
     r'\d+|"[^"]*"|(?<=record )`.`|(?<=key )`\w+`|(?<=at )`\w+`|`/\w+`|(?<= )[A-Z]\w+|(?<!value that )\b[v-z]\b'
@@ -125,8 +127,13 @@ def grade():
     return main(["grade", "typed.csv", "--assignment", "A", "--out", "R"])
 
 
-def fill(*more):
-    status = main(["gradebook", "R", "class.csv", "--column", "M", "--out", "filled.csv", *more])
+def write_semester(rule=""):
+    Path("semester.toml").write_text(f'class = "class.csv"\n[[work]]\nname = "M"\nreports = "R"\nweight = 1\n{rule}')
+
+
+def fill(**rules):
+    write_semester("".join(f'{key} = "{value}"\n' for key, value in rules.items()))
+    status = main(GRADEBOOK)
     return status or [float(row["M"]) if row["M"] else None for row in rows("filled.csv")]
 
 
@@ -168,7 +175,7 @@ def test_the_task_that_went_badly_is_listed_and_struck_for_all(capsys):
     sit(skip_dropping)
     [bad] = [row for row in rows("R/parts.csv") if row["share of points"] != "1.00"]
     assert len(set(re.findall(r": (1.)", bad["on the papers"]))) > 1 and fill().count(4) == int(bad["students"])
-    assert fill("--strike", bad["task"]) == [6] * 12 and "you may drop" in capsys.readouterr().err
+    assert fill(strike=bad["task"]) == [6] * 12 and "you may drop" in capsys.readouterr().err
 
 
 def test_with_versions_a_letter_is_that_of_version_a():
@@ -176,24 +183,26 @@ def test_with_versions_a_letter_is_that_of_version_a():
         return "-" if re.search("you may drop|the first entry", part["prompt"]) else None
 
     letters = ["abc"[list(map(skip, question["parts"])).index("-")] for question in sit(skip, "--versions", "6")]
-    assert len(set(letters)) > 1 and fill() == [4] * 12 and fill("--strike", f"1{letters[0]}") == [6] * 12
+    assert len(set(letters)) > 1 and fill() == [4] * 12 and fill(strike=f"1{letters[0]}") == [6] * 12
 
 
-def test_old_reports_refuse_a_new_strike_and_keep_an_existing_one_provisionally(capsys):
+def test_old_reports_hold_the_marks_that_a_struck_part_may_change(capsys):
     def statuses(rule=""):
-        Path("s.toml").write_text(f'class = "class.csv"\n[[work]]\nname = "M"\nreports = "R"\nweight = 1\n{rule}')
-        assert main(["semester", "s.toml", "--out", "MARKS"]) == 0
+        write_semester(rule)
+        assert main(["semester", "semester.toml", "--out", "MARKS"]) == 0
         return [row["status"] for row in rows("MARKS/marks.csv")]
 
     questions = sit(skip_dropping)
-    fill("--strike", f"{CONFIRMATIONS}:b")
+    assert saved_rules.dslab([*GRADEBOOK, "--strike", f"{CONFIRMATIONS}:b"]) == 0
     old = json.loads(
         Path("R/results.json").read_text("utf-8"),
         object_hook=lambda data: {name: value for name, value in data.items() if name != "tasks"},
     )
     Path("R/results.json").write_text(json.dumps(old))
     assert fill() == [None if question["template"] == CONFIRMATIONS else 6 for question in questions]
-    assert fill("--strike", "1a") == 2 and "grade the exams again" in capsys.readouterr().err
+    capsys.readouterr()
+    assert fill(strike="1a") == [None] * 12
+    assert re.search("`strike` 1a: .*grade the exams again", capsys.readouterr().err)
     affected = ["provisional" if question["template"] == CONFIRMATIONS else "final" for question in questions]
     assert statuses() == statuses(f'strike = "{CONFIRMATIONS}:c"') == affected
     assert grade() == 0 and statuses() == ["final"] * 12
@@ -231,11 +240,12 @@ def test_written_marks_are_typed_beside_the_answers(capsys):
     table[0]["Q2"] = ""
     save("typed.csv", table)
     assert grade() == 0
-    assert re.search("under Q2, Question 3.*--marks.*\n.*not read: pen", capsys.readouterr().err)
+    advice = capsys.readouterr().err
+    assert re.search("under Q2, Question 3.*under `marks` in the semester file.*\n.*not read: pen", advice)
     for wrong in ("11", "-1", "good"):
         save("wrong.csv", [{"student": "s01", "Q2": wrong}])
-        assert fill("--marks", "wrong.csv") == 2 and 'row 2, column "Q2"' in capsys.readouterr().err
-    assert fill("--marks", "typed.csv") == fill() == [None, *[15.5] * 11]
+        assert fill(marks="wrong.csv") == 2 and 'row 2, column "Q2"' in capsys.readouterr().err
+    assert fill(marks="typed.csv") == fill(marks="typed.csv") == [None, *[15.5] * 11]
     said = capsys.readouterr().err
     assert '"pen" contains "blue"' in said and "held: s00: a written answer has no mark" in said
 
@@ -244,14 +254,14 @@ def test_columns_that_may_not_be_the_points_earned_never_count_silently(capsys):
     sit(lambda _: None, "--problems", "2.4", "2.3", "--versions", "1")
     for text in ("student,Q2 (%)\ns01,10", "student,Q2,Q2\ns01,9,3", "Deductions,\nstudent,Q2\ns01,1"):
         Path("marks.csv").write_text(text)
-        assert fill("--marks", "marks.csv") == 2, text
+        assert fill(marks="marks.csv") == 2, text
     save("marks.csv", [row | {"Q2": 9, "Total": 9} for row in rows("typed.csv")])
-    assert fill("--marks", "marks.csv") == 2 and '"Total"; remove that column' in capsys.readouterr().err
+    assert fill(marks="marks.csv") == 2 and '"Total"; remove that column' in capsys.readouterr().err
     for short in ({}, {"Q1": ""}):  # as in a copy of the cover's table
         save("marks.csv", [{"student": "s01", **short, "Q2": 5, "Q3": 4, "Total": 9}])
-        assert fill("--marks", "marks.csv") == 2 and "only their sum" in capsys.readouterr().err
+        assert fill(marks="marks.csv") == 2 and "only their sum" in capsys.readouterr().err
     save("marks.csv", [{"student": "s01", "Q1": 6, "Q2": 5, "Q3": 4, "Total": 15}])
-    assert fill("--marks", "marks.csv")[1] == 15
+    assert fill(marks="marks.csv")[1] == 15
 
 
 def test_a_numbered_option_is_not_accepted_across_papers(capsys):

@@ -28,7 +28,7 @@ def log(*words):
 
 def grade_task(task):
     if task.own:
-        return {"why": ""}
+        return {"why": "", "endings": {}}
     log("begin", task.name)
     if (folder() / f"die-{task.name}").exists():
         os.kill(os.getpid(), signal.SIGKILL)

@@ -103,6 +103,7 @@ def test_a_cluster_gives_the_same_bytes(make_dask):
     school, dask = make_dask(preload="")
     course = school.course
     (course.folder / "base.txt").write_text("0")
+    (course.folder / "instructor.public.txt").write_text("base.txt\n")
     for cell in course.instructor["cells"]:
         cell["source"] = cell["source"].replace("base = 0", 'base = int(open("base.txt").read())')
     course.assignment_path.write_text(json.dumps(course.instructor), encoding="utf-8")

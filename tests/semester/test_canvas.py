@@ -63,8 +63,12 @@ def week(tmp_path, monkeypatch, capsys):
     def run(files, rows, delimiter=","):
         export(rows, delimiter)
         Path("submissions.zip").write_bytes(zipped(files))
-        week_main(["hw1", "submissions.zip", "--semester", "semester.toml", "--workers", "1", "--allow-reduced"])
-        return " ".join("".join(capsys.readouterr()).split())
+        arguments = ["hw1", "submissions.zip", "--semester", "semester.toml", "--workers", "1", "--allow-reduced"]
+        status = week_main(arguments)
+        said = " ".join("".join(capsys.readouterr()).split())
+        # `week` catches a signal that was meant for pytest, and then leaves reports without results.
+        assert status in (0, 2), f"grading was interrupted, or the machine failed: {said}"
+        return said
 
     return run
 
