@@ -93,6 +93,7 @@ def warn_of_types(schedule: Sequence[Action]) -> None:
 
 
 def class_names(base: type[Message]) -> Iterator[str]:
+    """Yields the names of all classes that derive from `base`, directly or not."""
     for subclass in base.__subclasses__():
         yield subclass.__name__
         yield from class_names(subclass)

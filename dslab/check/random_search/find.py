@@ -64,9 +64,8 @@ def find_failure(
 
     Returns:
         A result whose `passed` and truth value say whether the system passed. A notebook shows its `text` and `lab()`.
-        `case` is the failing run, or the first run that could not be judged, and `verdict` says what is wrong in it.
-        `system` is your system with the standard properties added, and `runs` counts the runs that were tried.
-        If you press Ctrl-C, the result holds what was found so far.
+        `case` is the failing run, or the first that could not be judged, and `verdict` says what is wrong in it. `runs`
+        counts the runs tried, and `system` includes the standard properties. Ctrl-C returns what was found so far.
 
     Raises:
         DslabError: an argument is wrong, such as a command that the protocol would misread.
