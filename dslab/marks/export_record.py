@@ -316,7 +316,7 @@ class Export:
         new = [table["name"] for table in (*rules.marks, *rules.extensions) if table["copy"] not in exported]
         return Rules(marks, deadline, rules.attempt == "best", rules.strike, rules.struck == "average",
                      (assignment, column), rules.rows_for, times, accepted, granted, self._proven(), self.history,
-                     earlier_strikes=earlier.get("strike", ()), new_tables=new, attempts=read_attempts(self.folder))
+                     new_tables=new, attempts=read_attempts(self.folder))
 
     def changes(self, settled: Settled) -> list[str]:
         """A line for each student whose points are not those of the last export."""

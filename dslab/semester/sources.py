@@ -301,9 +301,8 @@ class _Reports:
         self.people.has_teams = bool(teams) or "teams" in work.section
         self.people.owners = self.former.owners() | self._owners([one["name"] for one in results])
         rules = self._extended(replace(rules, names=(*rules.names, work.name)), decisions, len(work.sources) > 1)
+        rules = replace(rules, expects_deadline=course.has_late_penalty, extra_points=work.extra_points)
         # A stored file must open, and does not say how old a rule is. So an unclear one holds marks and stops nothing.
-        rules = replace(rules, expects_deadline=course.has_late_penalty, earlier_strikes=rules.strike,
-                        extra_points=work.extra_points)
         if not filling:
             rules = replace(rules, new_tables=())
         if rules.deadline and source.due_doubts:

@@ -14,7 +14,7 @@ from dslab.exams.folder import Folder
 from dslab.exams.templates import template_of, templates_of, topic_of, topics
 from dslab.exams.variants import variant
 from dslab.marks.exam_tasks import Tasks
-from dslab.marks.platforms.tables import GradebookError
+from dslab.marks.holds.value import reasons_in
 from dslab.marks.steps.striking import strike_doubts, with_strikes
 from tests.marks import saved_rules
 
@@ -88,24 +88,26 @@ def test_every_strike_credits_exactly_those_who_had_the_task(name, monkeypatch):
         assert sorted(map(sorted, filter(None, credited))) == sorted(map(sorted, expected.values())), list(expected)
 
 
-def test_a_stored_question_with_unknown_wording_is_refused():
+def test_a_stored_question_with_unknown_wording_is_held():
     question = variant("retries/tickets", Random(1))
     question["parts"][0]["prompt"] = "How many tickets at most?"
-    with pytest.raises(GradebookError, match="strike out the whole template"):
-        strike_doubts([as_hand_in(question, Tasks([{"questions": [question]}]))], ["1b"])
+    hand_in = as_hand_in(question, Tasks([{"questions": [question]}]))
+    (doubt,) = strike_doubts([hand_in], ["1b"])
+    assert doubt.kind == "strike" and "strike out the whole template" in doubt.detail
+    struck, _ = with_strikes(hand_in, ["1b"], average=False)
+    assert "strike" in reasons_in(struck)
 
 
-def test_a_part_of_several_templates_is_refused_unless_it_is_stored():
+def test_a_part_of_several_templates_holds_whoever_gains():
     questions = {"anna": variant("retries/tickets", Random(1)), "ben": variant("offsets/moment", Random(1))}
     tasks = Tasks([{"questions": list(questions.values())}])
     hand_ins = [as_hand_in(question, tasks) | {"name": name} for name, question in questions.items()]
-    with pytest.raises(GradebookError, match="offsets/moment:b, retries/tickets:b"):
-        strike_doubts(hand_ins, ["1b"])
     assert {doubt.kind for doubt in strike_doubts(hand_ins, ["1", "offsets/moment:b", "retries/tickets:b"])} == {"rule"}
 
     hand_ins[1]["checks"][0]["parts"] = [[most, most] for _, most in hand_ins[1]["checks"][0]["parts"]]
-    (held,) = [doubt for doubt in strike_doubts(hand_ins, ["1b"], earlier=["1b"]) if doubt.kind != "rule"]
+    (held,) = [doubt for doubt in strike_doubts(hand_ins, ["1b"]) if doubt.kind != "rule"]
     assert held.kind == "ambiguous-strike" and [target.hand_ins for target in held.whom] == [("anna",)]
+    assert "offsets/moment:b, retries/tickets:b" in held.detail
 
 
 @pytest.fixture(autouse=True)

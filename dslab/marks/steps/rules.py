@@ -53,7 +53,6 @@ class Rules:
         granted: by hand-in, its own deadline in an earlier worksheet; None if that could not be read.
         proven: the tables that the last export could apply. A row of theirs that no longer fits stops nothing.
         expects_deadline: the course has a late penalty, so a missing deadline may be a slip.
-        earlier_strikes: those of `strike` that the last export had.
         new_tables: those that no export has used. One that may mean something else is refused, not held.
         late_days: by row, how many days of lateness cost a student nothing.
         extra_points: by how much a mark may exceed the work's maximum.
@@ -72,7 +71,6 @@ class Rules:
     proven: Collection[str] = ()
     history: History = field(default_factory=History)
     expects_deadline: bool = False
-    earlier_strikes: Collection[str] = ()
     new_tables: Collection[str] = ()
     late_days: Mapping[int, int] = field(default_factory=dict)
     extra_points: float = 0

@@ -10,12 +10,12 @@ import nbformat
 import pytest
 from markdown_it import MarkdownIt
 
+from dslab.commands.main import main
 from dslab.exams import pages
 from dslab.exams.folder import ExamError, Folder
 from dslab.exams.notebook import notebook_of
 from dslab.exams.quiz.sheet import comparison, quiz_for
 from tests.exams.quiz.sheets import HOSTILE, KEYS, QUORUM, RAFT, drawn, student, usual_class, write
-from tests.marks.saved_rules import dslab as main
 from tests.semester.made_up import page, table, totals, work
 
 QUIZ = work("quiz", 1, folder="R")
@@ -200,9 +200,17 @@ def test_short_sheet_is_never_a_silent_zero(folder, sitting, capsys):
 def test_gradebook_strikes_only_whole_questions_and_withholds_an_empty_sheet(folder, capsys):
     grade_papers(ben="3")
     Path("book.csv").write_text("Username,Quiz\nann,\nben,\ncem,\n")
-    strike = ["gradebook", "R", "book.csv", "--column", "Quiz", "--out", "filled.csv", "--strike"]
-    assert main([*strike, "1a"]) == 2 and not Path("filled.csv").exists()
-    assert "every student has different parts" in capsys.readouterr().err
-    assert main([*strike, "1"]) == 0
-    assert {row["Username"]: row["Quiz"] for row in table("filled.csv")} == {"ann": "", "ben": "30", "cem": ""}
+
+    def filled(question):
+        Path("semester.toml").write_text(f'class = "class.csv"\n{QUIZ}strike = "{question}"\n')
+        assert main(["gradebook", "R", "book.csv", "--column", "Quiz", "--out", "filled.csv"]) == 0
+        return {row["Username"]: row["Quiz"] for row in table("filled.csv")}
+
+    template = folder.exam(folder.entries[1])["questions"][0]["template"]
+    for part in ("1a", f"{template}:a"):
+        assert filled(part) == {"ann": "", "ben": "", "cem": ""}
+        assert "every student has different parts" in capsys.readouterr().err
+        assert totals(f'{QUIZ}strike = "{part}"') == [None, None, None]
+    capsys.readouterr()
+    assert filled("1") == {"ann": "", "ben": "30", "cem": ""}
     assert "the quiz sheet was incomplete" in "".join(capsys.readouterr())
