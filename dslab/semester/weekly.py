@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -172,14 +171,10 @@ def semester_of(reports: Path, given: Path | None = None) -> SemesterColumn | No
     recorded = Export(reports, afresh=True).last.get("semester")
     files = [Path(os.path.normpath(reports.resolve() / recorded))] if recorded else []
     for file in filter(Path.is_file, [*files, Path("semester.toml"), *above]):
-        try:
-            plan = read_plan(file, check_paths=False)
-            if pieces := plan.folders.get(reports.resolve()):
-                return SemesterColumn(plan, pieces)
-        except GradebookError as error:
-            if recorded:
-                raise
-            print(f"{error}. That file was therefore ignored.", file=sys.stderr)
+        # A faulty file may have rules for these reports, so its error must stop the export.
+        plan = read_plan(file, check_paths=False)
+        if pieces := plan.folders.get(reports.resolve()):
+            return SemesterColumn(plan, pieces)
     if recorded:
         raise GradebookError(
             f"{files[0]} had the rules for {reports}, but it is missing or no longer names that folder; restore it, or "

@@ -10,6 +10,7 @@ from dslab.marks import cli
 from dslab.marks.report_pages import student_page
 from dslab.marks.results import result_for
 from dslab.semester.weekly import semester_of
+from dslab.week import gradebook
 from tests.marks import saved_rules
 from tests.semester.deciding import decide, write_semester
 from tests.semester.made_up import CLASS, export, hand_in, page, reports, run, status, table, totals, work, write
@@ -107,6 +108,18 @@ def test_a_deleted_rule_is_gone_and_one_by_flag_stays(was_stored):
     for _ in range(2):
         fill(text := work("a", 1, 'drop = "flag.csv"'), book="a.csv")
         assert cells()[1] == "12" and totals(text)[1] == 60
+
+
+@pytest.mark.parametrize(
+    ("rule", "error"),
+    [("late_penalty = 110", "from 0 to 100"), ('strik = "e2"', 'did you mean "strike"'), ("strike = e2", "valid TOML")],
+)
+def test_a_faulty_semester_file_stops_even_the_first_export(rule, error, capsys):
+    reports("a", hand_in("anna", 5, 5))
+    write("semester.toml", 'class = "class.csv"\n' + work("a", 1, rule))
+    assert gradebook.main(["a", "class.csv", "--column=Grade", "--out=filled.csv"]) == 2
+    assert error in capsys.readouterr().err
+    assert not Path("filled.csv").exists()
 
 
 def test_a_rule_that_an_earlier_week_may_have_had_from_the_file_is_named():
