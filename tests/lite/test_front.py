@@ -201,7 +201,9 @@ def test_the_first_page_gets_bytecode(site):
 def test_the_weeks_name_all_of_the_course(site):
     contents, text = read_contents(), (site / "index.html").read_text("utf-8")
     assert sorted(re.findall(r'href="notes/([\d.]+)\.html', text)) == sorted(contents.parts)
-    assert set(re.findall(r"path=([^&\"]+)", text)) == {notebook.place for notebook in contents.notebooks}
+    # No plan lists a workshop whose lessons are all taught as parts.
+    planned = {notebook.place for notebook in contents.notebooks if notebook.name not in contents.schedule["signposts"]}
+    assert set(re.findall(r"path=([^&\"]+)", text)) == planned
 
 
 def test_an_adapted_course_without_the_lab(page, tmp_path):
