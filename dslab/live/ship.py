@@ -13,6 +13,7 @@ from typing import Any
 
 import cloudpickle
 
+from dslab.common.pickling import CodePickler
 from dslab.sim import Message, Node, NodeError, System
 from dslab.sim.packing import is_value_class, register
 
@@ -24,7 +25,7 @@ def _importable(package: str) -> bool:
     return package in BY_NAME or PathFinder.find_spec(package) is not None
 
 
-class _Pickler(cloudpickle.Pickler):
+class _Pickler(CodePickler):
     """Registers the classes of messages and values that it meets."""
 
     def __init__(self, file: io.BytesIO) -> None:

@@ -22,9 +22,8 @@ import types
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-import cloudpickle
-
 from dslab.common.child_processes import start_module
+from dslab.common.pickling import CodePickler
 from dslab.services.limits import allow_open_files
 from dslab.sim import DslabError
 
@@ -82,7 +81,7 @@ def launch(
     raise LaunchError("The answer must be a function. Define it with `def`, using the name given in the cell.")
 
 
-class AnswerPickler(cloudpickle.Pickler):
+class AnswerPickler(CodePickler):
     """Also copies a function that uses a global lock or selector: the other process gets a new one."""
 
     def reducer_override(self, value: Any) -> Any:
