@@ -70,6 +70,7 @@ def test_a_picture_that_was_not_saved_stops_the_build(course, text, capfd, line,
 @pytest.mark.slow
 def test_an_error_in_a_judge_is_told_with_file_and_line(course, text, capfd):
     (course / "my_judge.py").write_text("def judge():\n    return [][3]\n", "utf-8")
+    (course / "source/public.txt").write_text("notebooks/my_judge.py\n", "utf-8")
     slip = '    return os.environ["state"]'
     text = text.replace("import os\n", f"import os\nimport my_judge as dslab_own\n\ndef dslab_judge():\n{slip}\n")
     text = text.replace('builtins.print("right")', "dslab_own.judge()")
