@@ -110,5 +110,6 @@ def test_without_a_browser_the_address_is_printed(flags, monkeypatch, capsys):
 
 def test_a_shorter_course_has_the_same_sample(tmp_path):
     source = shutil.copytree(SECTION.parent, tmp_path / "notebooks" / "source")
+    shutil.copytree(SECTION.parents[1] / "hidden", source.with_name("hidden"))
     shutil.copy(source / "courses" / "six-weeks.toml", source / "course.toml")
     assert sample_files(source / SECTION.name) == sample_files()

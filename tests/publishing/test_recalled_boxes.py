@@ -21,6 +21,7 @@ pytestmark = pytest.mark.slow
 
 def choose(folder, names):
     shutil.copytree(NOTEBOOKS / "source/02_consensus", folder / "source/02_consensus")
+    shutil.copytree(NOTEBOOKS / "source/workshops", folder / "source/workshops")  # a cell's `needs` names one
     (folder / "source/course.toml").write_text(f'[[section]]\nname = "02-consensus"\nparts = {names}\n', "utf-8")
 
 

@@ -111,6 +111,7 @@ def test_a_problem_keeps_its_picture(parts):
 
 def test_a_lecturers_image_is_shown_or_else_named(tmp_path):
     shutil.copytree(NOTEBOOKS / "source/02_consensus", tmp_path / "source/02_consensus")
+    shutil.copytree(NOTEBOOKS / "source/workshops", tmp_path / "source/workshops")  # a cell's `needs` names one
     (tmp_path / "source/course.toml").write_text('[[section]]\nname = "02-consensus"\nparts = ["raft"]\n', "utf-8")
     (part,) = parts_in(tmp_path)
     part.slides.with_name("my rack (1).PNG").write_bytes(b"abc")
