@@ -188,12 +188,14 @@ dslab.judge_generated("choose-a-timeout", choose_timeouts, dslab_timeouts.SPECIF
 # %% name="choose-a-timeout-hidden" tags=["hidden"] points=1 title="They do so on other networks"
 import dslab
 
-dslab_sites = dslab_timeouts.situations([
-    ("The servers are in one rack.", 1, 2, 6),
-    ("The servers talk through a satellite.", 300, 420, 250),
-    ("The servers use a mobile network.", 20, 300, 700),
-], slack=1.5)
-dslab.judge_generated("choose-a-timeout", choose_timeouts, dslab_timeouts.SPECIFICATION, seed=71, first=dslab_sites)
+dslab.judge_generated(
+    "choose-a-timeout", choose_timeouts, dslab_timeouts.SPECIFICATION, seed=71,
+    first=dslab_timeouts.situations([
+        ("The servers are in one rack.", 1, 2, 6),
+        ("The servers talk through a satellite.", 300, 420, 250),
+        ("The servers use a mobile network.", 20, 300, 700),
+    ], slack=1.5),
+)
 
 # %% [markdown] name="etcd-task" tags=["play"]
 # ### Your timeouts and etcd's
