@@ -139,6 +139,7 @@ def test_a_right_program_passes(case):
     assert found.passed, found.text
 
 
+@pytest.mark.timeout(900)
 @pytest.mark.parametrize("mistake", ["forgotten-vote", "longest-log", "figure-8"])
 def test_a_bug_of_raft_is_found_by_the_answers_alone(mistake):
     found = find_failure(raft(mistake), shorten=False)
