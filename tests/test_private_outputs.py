@@ -49,7 +49,7 @@ def test_no_command_lets_others_read_keys_or_marks():
         "class.csv": "Student,ID,SIS Login ID,Group,Work\nAnna Ek,1,anna,owls,\n",
         "semester.toml": 'class = "class.csv"\n[[work]]\nname = "Work"\nweight = 1\nreports = "../REPORTS"\n',
         "sheet/02-consensus.ipynb": notebook(),
-        "sheet/case.txt": "4711",
+        "sheet/hidden/case.txt": "4711",
         "hand-ins/anna/02-consensus.ipynb": notebook(),
         "teams/owls/claims.toml": "",
     }
@@ -85,7 +85,7 @@ def test_no_command_lets_others_read_keys_or_marks():
 
 @pytest.mark.slow
 def test_what_is_meant_for_students_stays_readable():
-    classes.write("in", {"02-consensus.ipynb": notebook(), "case.txt": "4711"})
+    classes.write("in", {"02-consensus.ipynb": notebook(), "hidden/case.txt": "4711"})
     assert main(["release", "in/02-consensus.ipynb", "--out", "STUDENTS"]) == 0
     assert main(["exam", "practice", "retries", "--out", "practice.html"]) == 0
     assert {Path("STUDENTS/02-consensus.ipynb"), Path("practice.html")} <= set(readable_by_others())

@@ -32,4 +32,7 @@ def test_what_both_searches_say_of_a_cache(answer, passes):
         assert names["sampled"].verdict.name == "every_request_is_answered"
         weaker = System({"store": names["Store"], "cache": names["Repaired"]}, clients=2,
                         always=names["system"].always, eventually=names["system"].after_faults)
-        assert find_failure(weaker, runs=5).passed and explore(weaker, requests=[names["READ"]]).passed
+        assert explore(weaker, requests=[names["READ"]]).passed
+        sampled = find_failure(weaker, runs=5)
+        assert sampled.result == "inconclusive"
+        assert "simply by doing nothing" in sampled.text
