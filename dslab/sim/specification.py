@@ -7,8 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from copy import deepcopy
+from dataclasses import dataclass
 from random import Random
-from typing import Any, NamedTuple
+from typing import Any
 
 from dslab.sim.errors import DslabError
 
@@ -17,7 +18,8 @@ def _no_story(*arguments: Any) -> str:
     return "The check generated this input."
 
 
-class Specification(NamedTuple):
+@dataclass(frozen=True)
+class Specification:
     """The inputs that a task allows, and the right result for each of them. `judge_generated` tests against it.
 
     Attributes:

@@ -1,6 +1,7 @@
 """The mutants of model answers have lasting names, and a survivor needs a reason."""
 
 import sys
+from dataclasses import replace
 
 import pytest
 
@@ -60,7 +61,7 @@ def test_a_missing_case_leaves_a_survivor(monkeypatch):
     cases = [case for case in logout.CASES if case.arguments[2] != 660]
     monkeypatch.setattr(logout, "CASES", cases)
     # The generated histories would supply the missing case.
-    specification = logout.SPECIFICATION._replace(draw=lambda random: random.choice(cases).arguments)
+    specification = replace(logout.SPECIFICATION, draw=lambda random: random.choice(cases).arguments)
     monkeypatch.setattr(logout, "SPECIFICATION", specification)
     [verdicts] = [sweep(*exercise) for exercise in exercises(["deny-tokens"])]
     [problem] = problems(verdicts, {})

@@ -1,5 +1,7 @@
 """A specification judges an answer on seeded inputs, and a failure shows the shortest one."""
 
+from dataclasses import replace
+
 import pytest
 
 from dslab import CheckFailed, Condition, DslabError, Specification
@@ -66,7 +68,7 @@ def test_neither_side_spoils_the_input_for_the_other():
 
 
 def test_the_card_says_what_follows_only_from_a_result_of_the_right_form():
-    specification = SORTING._replace(harm=lambda numbers, found: f"{len(numbers) - len(found)} is lost.")
+    specification = replace(SORTING, harm=lambda numbers, found: f"{len(numbers) - len(found)} is lost.")
     assert ("What follows", "1 is lost.") in failure(lambda numbers: [], specification).facts()
     assert "What follows" not in str(failure(lambda numbers: "", specification))
 
@@ -76,8 +78,8 @@ def test_a_class_is_told_the_story_in_place_of_a_call():
         def sort(self, numbers):
             return []
 
-    specification = SORTING._replace(
-        story=lambda numbers: f"It sorts {numbers}.", through=lambda sorter, numbers: sorter().sort(numbers)
+    specification = replace(
+        SORTING, story=lambda numbers: f"It sorts {numbers}.", through=lambda sorter, numbers: sorter().sort(numbers)
     )
     failed = failure(Sorter, specification)
     assert (failed.observed, failed.setting) == ("Your code produces [].", "It sorts [0].")

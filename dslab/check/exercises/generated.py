@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -64,7 +65,7 @@ def try_generated(name: str, answer: Callable[..., Any], specification: Specific
     """
     if is_hidden_check():
         # The visible check has tried the full number, and each input for a class costs several calls into the sandbox.
-        specification = specification._replace(draws=min(specification.draws, _MOST_HIDDEN_DRAWS))
+        specification = replace(specification, draws=min(specification.draws, _MOST_HIDDEN_DRAWS))
     try_calls(name, answer, _situations(name, specification, seed, ()), specification.through)
 
 

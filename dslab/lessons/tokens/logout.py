@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 from random import Random
 from typing import Any
 
@@ -139,7 +140,7 @@ SPECIFICATION = Specification(
 
 def random_cases(seeds: Iterable[int]) -> list[Situation]:
     """Returns one generated situation per seed. The hidden checks of earlier editions call this function."""
-    single = SPECIFICATION._replace(draws=1)
+    single = replace(SPECIFICATION, draws=1)
     return [Situation(*single.situations(seed)[0]) for seed in seeds]
 
 
