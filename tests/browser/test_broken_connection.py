@@ -61,6 +61,9 @@ class Sitting:
         page.emulate_media(reduced_motion="reduce")  # the lab does not play on after a click
         page.goto(f"{proxy.url}/lab/workspaces/{self.name[:-6]}/tree/{self.name}?reset")
         page.wait_for_function("() => window.jupyterapp")
+        page.wait_for_function(f"() => {PANEL}?.sessionContext?.session?.kernel")
+        # JupyterLab used subshells by default until 4.7, and a restart in another tab must not strand them.
+        page.evaluate(f"{KERNEL}.commsOverSubshells = 'perCommTarget'")
         assert not any(errors for _, _, errors in page.evaluate(RUN_ALL))
         page.evaluate(WATCH)
         proxy.delay = 0.03
