@@ -61,9 +61,6 @@ class Sitting:
         page.emulate_media(reduced_motion="reduce")  # the lab does not play on after a click
         page.goto(f"{proxy.url}/lab/workspaces/{self.name[:-6]}/tree/{self.name}?reset")
         page.wait_for_function("() => window.jupyterapp")
-        page.wait_for_function(f"() => {PANEL}?.sessionContext?.session?.kernel")
-        # JupyterLab used subshells by default until 4.7, and a restart in another tab must not strand them.
-        page.evaluate(f"{KERNEL}.commsOverSubshells = 'perCommTarget'")
         assert not any(errors for _, _, errors in page.evaluate(RUN_ALL))
         page.evaluate(WATCH)
         proxy.delay = 0.03
@@ -168,7 +165,9 @@ def restart_elsewhere(sitting):
 
 
 @pytest.mark.timeout(300 + 60 * len(SEEDS))
-def test_page_and_python_agree_after_breaks_and_after_a_restart_in_another_tab(sitting):
+@pytest.mark.parametrize("subshells", ["disabled", "perCommTarget"])  # the defaults of JupyterLab 4.7 and 4.6
+def test_page_and_python_agree_after_breaks_and_after_a_restart_in_another_tab(sitting, subshells):
+    sitting.page.evaluate(f"{KERNEL}.commsOverSubshells = '{subshells}'")
     for seed in SEEDS:
         draw = random.Random(seed)
         way = WAYS[seed % 2]
@@ -183,7 +182,7 @@ def test_page_and_python_agree_after_breaks_and_after_a_restart_in_another_tab(s
     expect(sitting.lab).to_contain_text("The kernel was restarted: run this cell again.")
     use_lab(sitting, None, "")
     move_slider(sitting, None, 0)
-    assert sitting.page.evaluate(f"{KERNEL}.commsOverSubshells") != "disabled"  # or labs would wait for each cell
+    assert sitting.page.evaluate(f"{KERNEL}.commsOverSubshells") == subshells
 
 
 def test_arrows_are_dragged_behind_a_slow_proxy_and_an_edit_is_done_once_after_a_break(sitting):
