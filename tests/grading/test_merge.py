@@ -191,6 +191,25 @@ def test_checks_of_some_exercises_run_with_what_stands_before_them(course):
     assert merged_notebook(course.assignment, {}, only=[]).cells[-1].id == "mul-exercise"
 
 
+OPTIONAL_SETUP = """
+import json
+try:
+    import numpy as np
+    from dslab import KafkaLab
+except ImportError:
+    import csv
+"""
+
+
+def test_what_the_set_up_tries_to_import_is_loaded_once_for_all_processes(course):
+    """Lab 7 restarts an answer many times per check. Loading its set-up each time would use up the answer's time."""
+    assignment = course.with_check("setup", OPTIONAL_SETUP)
+    opening = merged_notebook(assignment, {}).cells[0]
+    call = ast.parse(opening.source).body[1].value
+    options = {keyword.arg: ast.literal_eval(keyword.value) for keyword in call.keywords}
+    assert options["imports"] == ["from dslab import KafkaLab", "import json", "import numpy as np"]
+
+
 def test_tags_of_a_student_have_no_effect(course):
     """nbval reads tags too."""
 

@@ -43,6 +43,21 @@ def import_statements(text: str) -> tuple[str, ...]:
     return tuple(ast.unparse(one) for one in found if isinstance(one, ast.Import | ast.ImportFrom))
 
 
+@lru_cache(maxsize=1024)
+def optional_imports(text: str) -> tuple[str, ...]:
+    """The import statements that a cell attempts in a `try` block at its top level."""
+    parsed = _parsed(text)
+    if parsed is None:
+        return ()
+    _, module = parsed
+    attempted = []
+    for statement in module.body:
+        if isinstance(statement, ast.Try):
+            attempted += statement.body
+    imports = [statement for statement in attempted if isinstance(statement, ast.Import | ast.ImportFrom)]
+    return tuple(map(ast.unparse, imports))
+
+
 def imports_no_library(statement: str) -> bool:
     """Whether an import statement names only dslab and modules that come with Python."""
     one = ast.parse(statement).body[0]
