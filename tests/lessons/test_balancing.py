@@ -237,6 +237,22 @@ def test_a_machine_that_always_stalls_is_not_the_students_fault(runs):
     judge_balancer(NAME, REFERENCE, "crash", "s1")
 
 
+@pytest.mark.parametrize(("stall", "error"), [(0.2, CheckFailed), (1.11, MachineError)])
+def test_retries_that_a_stall_causes_are_not_held_against_the_rule(monkeypatch, stall, error):
+    """On an overloaded machine, a right configuration sent the slow server 182 requests during a stall of 1.11 s."""
+    def overloaded(plan):
+        ((fault, name),) = plan.faults
+        sample = Sample(0, dict.fromkeys(SERVERS, Belief("UP", sent=182)))
+        unanswered = Try(0, 1, 0, 2, 0, "")
+        retried = Try(0, 2, 2, 3, 200, "s1")
+        return Record(plan, [unanswered, retried], [sample], {name: (fault, 0)}, stall)
+
+    monkeypatch.setattr(judge, "_unread", {})
+    monkeypatch.setattr(judge, "run_trials", lambda plans: [overloaded(plan) for plan in plans])
+    with pytest.raises(error, match=r"more requests than it can handle|too busy"):
+        judge_balancer(NAME, REFERENCE, "slow", "s3")
+
+
 def test_a_pass_that_a_stall_could_explain_is_repeated_but_counts_in_doubt(runs):
     for stalls in ([1, 0], [1] * judge.ATTEMPTS):
         sizes = runs(*[(0.1, stall) for stall in stalls], case=("pause", "s2"))

@@ -18,6 +18,7 @@ from .causes import has_word, in_force, misplaced
 
 BOUND = 1.0     # seconds within which 99 of 100 clients have their reply when a server is slow
 _HICCUP = 0.1   # a shorter stall of the machine does no harm to a right configuration
+_JAM = 0.3      # after a stall this long, clients pile up and retry, so any rule may overload the slow server
 
 
 @dataclass
@@ -216,9 +217,10 @@ def _slow(record: Record, name: str, at: float) -> Failure | None:
         return None
     expected = "99% of clients receive a reply within a second"
     if (too_much := _last(record, name).sent * record.plan.slow - record.plan.seconds) > 0:
+        enough_to_explain = max(too_much / 3, _HICCUP)
         return Failure(story, expected, f"sends {name} more requests than it can handle",
                        _which_rule(record.plan.configuration),
-                       max(too_much / 3, _HICCUP))
+                       min(enough_to_explain, _JAM))
     return Failure(story, expected, "makes too many clients wait longer than that, or returns errors to them",
                    "Which rule, timeout or limit keeps them from reaching a server with spare capacity?", _HICCUP)
 
