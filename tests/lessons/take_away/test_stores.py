@@ -53,7 +53,9 @@ def test_the_quorum_store_keeps_a_confirmed_write_when_its_coordinator_is_killed
     with terminal.start(terminal.commands[0]) as store:
         pids = process_ids(store)
         assert ask(store, "n0 k1=7") == "ok"
-        os.kill(pids["n0"], signal.SIGKILL)
+        coordinator = psutil.Process(pids["n0"])
+        coordinator.kill()
+        coordinator.wait(PATIENCE)  # a node whose end has not been noticed yet cannot be restarted
         assert ask(store, "n0 nonsense").startswith("Type")
         assert ask(store, "n1 k1") == "7"
         assert ast.literal_eval(ask(store, "restart n0"))["n0"] != pids["n0"]
