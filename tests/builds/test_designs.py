@@ -19,23 +19,26 @@ pytestmark = [
     pytest.mark.timeout(900),
 ]
 WITH_KAFKA = {"count-once", "survive-a-broker"}
+RIGHT_DESIGNS = {name: design for name, design in designs.DESIGNS.items() if design.right}
 
 
-def as_parameter(exercise):
-    return pytest.param(exercise, marks=[pytest.mark.kafka] if exercise in WITH_KAFKA else [])
+def as_parameter(value, exercise):
+    marks = [pytest.mark.kafka] if exercise in WITH_KAFKA else []
+    return pytest.param(value, marks=marks)
 
 
-@pytest.mark.parametrize("exercise", [as_parameter(exercise) for exercise in designs.EXERCISES])
+def skip_if_not_installed(exercise):
+    missing = proofs.unprovable(designs.source_of(exercise))
+    if exercise in missing:
+        pytest.skip(f"{missing[exercise]} is not installed")
+
+
+@pytest.mark.parametrize("exercise", [as_parameter(exercise, exercise) for exercise in designs.EXERCISES])
 def test_the_verdict_on_each_design_is_true(exercise):
-    if program := proofs.unprovable(designs.source_of(exercise)).get(exercise):
-        pytest.skip(f"{program} is not installed")
+    skip_if_not_installed(exercise)
     verdicts = forked(designs.verdicts, exercise)
     untrue = {name: verdict for name, verdict in verdicts.items() if not verdict.is_true_of(designs.DESIGNS[name])}
     assert verdicts and untrue == {}
-
-
-def needs_a_service(exercise):
-    return any("service" in cell.keys for cell in designs.source_of(exercise).tagged("exercise", exercise))
 
 
 @pytest.fixture(scope="module")
@@ -44,12 +47,11 @@ def layers():
     worker.close()
 
 
-@pytest.mark.parametrize("name", [name for name, design in designs.DESIGNS.items() if design.right])
+@pytest.mark.parametrize("name", [as_parameter(name, design.exercise) for name, design in RIGHT_DESIGNS.items()])
 def test_a_right_design_keeps_its_points_in_the_grader(name, layers):
     """The grader runs an answer in another process, so a check sees less of a server there than in a notebook."""
     design = designs.DESIGNS[name]
-    if needs_a_service(design.exercise):
-        pytest.skip("it needs a service")
+    skip_if_not_installed(design.exercise)
     source = designs.source_of(design.exercise)
     assignment = proofs._assignment(source)
     cells = [cell for cell in assignment.cells if cell.role != "check" or cell.exercise == design.exercise]
