@@ -60,7 +60,9 @@ def test_a_right_design_keeps_its_points_in_the_grader(name, layers):
     data = handed_in(source, assignment.solutions | {design.exercise: design.code})
     beside = files_beside(source)
     task = worker.Task(replace(assignment, cells=tuple(cells)), "student", data, 30.0, layers, beside.key)
-    checks = worker.grade_task(task, beside)["json"]["checks"]
+    result = worker.grade_task(task, beside)
+    assert "machine" not in result, result
+    checks = result["json"]["checks"]
     lost = {check["id"]: check.get("message") for check in checks if check["points"] != check["max_points"]}
     assert checks and lost == {}
 

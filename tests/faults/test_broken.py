@@ -10,7 +10,7 @@ from .sweep import judge
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(900)
+@pytest.mark.timeout(900)  # on a shared core, it can exceed the default limit
 def test_every_variant_and_mutant_is_told_truly():
     found = [(cell.name, false_sentences(cell, *run)) for cell in broken_cells() for run in runs_of(cell, rounds=1)]
     assert len(found) > 1_000
