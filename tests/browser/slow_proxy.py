@@ -7,6 +7,8 @@ import contextlib
 import threading
 from urllib.parse import urlsplit
 
+from dslab.services.background import Background
+
 WAYS = ("up", "down")  # to the server, and to the browser
 
 
@@ -30,21 +32,16 @@ class SlowProxy:
         self.has_lost = threading.Event()
         self._allowed = {}  # way -> how many more bytes get through
         self._writers = set()
-        self._loop = asyncio.new_event_loop()
-        self._thread = threading.Thread(target=self._loop.run_forever, daemon=True)
 
     def __enter__(self):
-        self._thread.start()
-        self._server = self._wait_for(asyncio.start_server(self._serve, "127.0.0.1", 0))
-        port = self._server.sockets[0].getsockname()[1]
+        self._background = Background()
+        self._loop = self._background.loop
+        port = self._background.run(self._background.listen(self._serve))
         self.url = self._target._replace(netloc=f"127.0.0.1:{port}").geturl()
         return self
 
     def __exit__(self, *_error):
-        self._wait_for(self._close())
-        self._loop.call_soon_threadsafe(self._loop.stop)
-        self._thread.join()
-        self._loop.close()
+        self._background.close()
 
     def lose(self, way, after=0):
         """Let `after` more bytes go this way, and lose the rest until `cut`. Neither end notices the loss."""
@@ -52,23 +49,14 @@ class SlowProxy:
 
     def cut(self):
         """End all connections after a round trip, in which the other way still delivers. New ones lose nothing."""
-        self._wait_for(asyncio.sleep(2 * self.delay))
-        self._wait_for(self._cut())
+        self._background.run(asyncio.sleep(2 * self.delay))
+        self._background.call(self._cut)
 
-    def _wait_for(self, coroutine):
-        return asyncio.run_coroutine_threadsafe(coroutine, self._loop).result()
-
-    async def _cut(self):
+    def _cut(self):
         for writer in self._writers:
             writer.transport.abort()
         self._allowed.clear()
         self.has_lost.clear()
-
-    async def _close(self):
-        self._server.close()
-        await self._cut()
-        others = asyncio.all_tasks() - {asyncio.current_task()}
-        await asyncio.gather(*others, return_exceptions=True)
 
     async def _serve(self, reader, writer):
         try:
@@ -77,15 +65,17 @@ class SlowProxy:
             writer.transport.abort()
             return
         self._writers |= {writer, far_writer}
-        if not self._server.is_serving():
-            await self._cut()
         up, down = asyncio.Queue(), asyncio.Queue()
-        await asyncio.gather(
-            self._take(reader, up),
-            self._pass_on(up, far_writer, "up"),
-            self._take(far_reader, down),
-            self._pass_on(down, writer, "down"),
-        )
+        try:
+            await asyncio.gather(
+                self._take(reader, up),
+                self._pass_on(up, far_writer, "up"),
+                self._take(far_reader, down),
+                self._pass_on(down, writer, "down"),
+            )
+        except asyncio.CancelledError:  # the proxy is closing
+            self._cut()
+            raise
         self._writers -= {writer, far_writer}
 
     async def _take(self, reader, queue):
