@@ -73,7 +73,7 @@ class SlowProxy:
                 self._take(far_reader, down),
                 self._pass_on(down, writer, "down"),
             )
-        except asyncio.CancelledError:  # the proxy is closing
+        except asyncio.CancelledError:  # the proxy is closing, and Background knows only the browser's end
             self._cut()
             raise
         self._writers -= {writer, far_writer}
