@@ -8,7 +8,15 @@ from pathlib import Path
 from dslab.authoring.cells import BuildError, Source
 from dslab.authoring.folders import WORKSHOPS, all_sources_in, folder_of, is_workshop, notebook_place
 from dslab.authoring.notebooks import instructor_notebook
-from dslab.common.public_list import COURSE_FILES, COURSE_LIST, files_below, is_listed, read_lines
+from dslab.common.public_list import (
+    COURSE_FILES,
+    COURSE_LIST,
+    files_below,
+    is_backup,
+    is_listed,
+    read_lines,
+    read_marked,
+)
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of
 from dslab.grading.reading.named_files import named_files
@@ -32,14 +40,16 @@ def files_beside(source: Source) -> Beside:
     listed = _listed_files(source, folder, prefix)
     # A file that only other notebooks name belongs to another week.
     of_others = _named_by_others(source, folder) - set(named) if listed else set()
+    backups = set(filter(is_backup, listed)) - set(named)
     try:
-        beside = beside_of(folder, sorted({*of_the_course, *listed} - of_others))
+        beside = beside_of(folder, sorted({*of_the_course, *listed} - of_others - backups))
     except HandInError as error:
         raise BuildError(source.path, 1, str(error)) from None
     graded = [cell for cell in notebook.cells if cell.dslab.get("role") in ("setup", "answer", "check")]
     if advice := find_unlisted(folder, graded, dict(beside.files)).advice(f"notebooks/{COURSE_LIST}", prefix):
         raise BuildError(source.path, 1, advice)
-    return beside
+    marked = read_marked(folder_of(source.path) / COURSE_LIST)
+    return beside._replace(marked=tuple(name for name in beside.public if prefix + name in marked))
 
 
 def _listed_files(source: Source, folder: Path, prefix: str) -> list[str]:

@@ -21,13 +21,13 @@ from dslab.common.arguments import Parser
 from dslab.common.disk_space import why_no_room
 from dslab.common.first_answers import remove_records
 from dslab.common.outputs import Output, OutputError
-from dslab.common.public_list import list_beside
+from dslab.common.public_list import how_to_mark, list_beside, read_marked
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import NBGRADER_STUB, assignment_of, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, json_of, read_bytes, read_notebook
-from dslab.grading.reading.support_files import Beside, listed_beside, read_files
-from dslab.grading.reading.unlisted_files import checked_beside, find_unlisted
+from dslab.grading.reading.support_files import listed_beside, read_beside, read_files
+from dslab.grading.reading.unlisted_files import find_unlisted
 from dslab.grading.trial import try_assignment
 from dslab.release.assignment_files import dead_links, left_from_earlier, unsafe_files
 from dslab.release.selection.unpacking import UnreadableError, members_of
@@ -246,16 +246,16 @@ def _earlier(target: Path, made: dict[str, Any]) -> dict[str, Any] | None:
     return {"cells": cells} if alike and not any(regions.has_mark(cell["source"]) for cell in cells) else None
 
 
-def _read(path: Path) -> tuple[dict[str, Any], Beside]:
-    """The instructor's notebook as JSON data, and the files beside it."""
-    beside = checked_beside(path, read_instructors(path))  # refuses what is too large, or not a notebook
-    return with_usual_marks(json.loads(path.read_bytes().decode("utf-8-sig")), changed_marks(path)), beside
+def _read(path: Path) -> dict[str, Any]:
+    """The instructor's notebook as JSON data."""
+    read_instructors(path)  # refuses what is too large, or not a notebook
+    return with_usual_marks(json.loads(path.read_bytes().decode("utf-8-sig")), changed_marks(path))
 
 
 def _texts_in(files: dict[str, bytes]) -> Iterator[tuple[str, bytes]]:
     """Yields each file as UTF-8 text, and in place of an archive, its members."""
     for name, data in files.items():
-        with suppress(UnreadableError):  # only a line of its own gets such an archive this far
+        with suppress(UnreadableError):  # `unsafe_files` refuses such an archive, unless it is marked
             yield from ((name, text) for _, text in members_of(data))
 
 
@@ -264,20 +264,42 @@ def _refuse(faults: Sequence[str]) -> None:
         raise ReleaseError("\n  ".join(["not released:", *faults]))
 
 
-def _refuse_neighbours_secrets(path: Path, files: dict[str, bytes]) -> None:
-    """Raises ReleaseError if one of these files quotes a secret of another assignment in the same folder."""
-    others = sorted(set(path.parent.glob("*.ipynb")) - {path}) if files else []
-    for other in others:
-        try:
-            notebook = json_of(read_bytes(other))
+def _neighbours(path: Path) -> dict[Path, dict[str, Any]]:
+    """Returns the other instructor notebooks in an assignment's folder, as JSON data."""
+    found = {}
+    for other in sorted(set(path.parent.glob("*.ipynb")) - {path}):
+        with suppress(HandInError, ReleaseError):  # it is no instructor's notebook
+            notebook = with_usual_marks(json_of(read_bytes(other)), changed_marks(other))
             student_version(notebook)
-        except (HandInError, ReleaseError):  # it is no instructor's notebook
-            continue
+            found[other] = notebook
+    return found
+
+
+def _listed_files(path: Path) -> dict[str, bytes]:
+    return read_files(path.parent, [name for name in listed_beside(path) if name != list_beside(path).name])
+
+
+def secrets_in_listed_files(path: Path) -> list[str]:
+    """Searches the listed files of the assignment at `path`, and returns a sentence for each reason to hold one back.
+
+    Raises:
+        HandInError: the notebook, its list or a listed file cannot be read.
+    """
+    files = _listed_files(path)
+    if not files:
+        return []
+    notebooks = {path: _read(path)} | _neighbours(path)
+    assignments = {place: hand_in_of(notebook) for place, notebook in notebooks.items()}
+    faults = list(unsafe_files(path, files, assignments))
+    marked = read_marked(list_beside(path))
+    texts = list(_texts_in({name: data for name, data in files.items() if name not in marked}))
+    for place, notebook in notebooks.items():
         try:
-            student_version(notebook, list(_texts_in(files)))
+            student_version(notebook, texts)
         except ReleaseError as error:
-            remedy = f"If that is harmless, give the file a line of its own in {list_beside(path).name}"
-            raise ReleaseError(f"not released, because of {other.name}: {error}. {remedy}") from None
+            cause = "" if place == path else f"because of {place.name}, "
+            faults.append(f"{cause}{error}. If students may read it, {how_to_mark(list_beside(path).name)}")
+    return faults
 
 
 def release(path: Path, folder: Path) -> list[str]:
@@ -287,23 +309,28 @@ def release(path: Path, folder: Path) -> list[str]:
         ReleaseError, HandInError: it cannot be released.
         OutputError: it cannot be written, or would replace a file that is not an earlier release.
     """
-    notebook, beside = _read(path)
-    listed = listed_beside(path)
-    files = read_files(path.parent, [name for name in listed.files if name != list_beside(path).name])
-    _refuse(list(unsafe_files(path, files, listed.by_own_line)))
-    made = student_version(notebook, list(_texts_in(files)))
-    _refuse_neighbours_secrets(path, {name: data for name, data in files.items() if name not in listed.by_own_line})
+    notebook = _read(path)
+    made = student_version(notebook)
+    beside = read_beside(path)
+    files = _listed_files(path)
     target = folder / path.name
     if target.resolve() == path.resolve():
         raise ReleaseError("--out is the folder that contains the instructor notebook: choose a different one")
     lines = [cell | {"source": cell["source"].splitlines(keepends=True)} for cell in made["cells"]]
     text = json.dumps(made | {"cells": lines}, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
     everything = files | {path.name: text.encode("utf-8")}
-    _refuse([*dead_links(path, everything), *left_from_earlier(path, folder, everything)])
+    unlisted = find_unlisted(path.parent, hand_in_of(notebook).cells, dict(beside.files))
+    linked = dead_links(path, everything)
+    advice = unlisted.including(linked).advice(str(list_beside(path)))
+    missing = list(left_from_earlier(path, folder, everything))
+    # If there is a list, a name in the code is too weak a sign to stop a release: the model answers will tell.
+    lacks_list = not list_beside(path).is_file()
+    if advice and (missing or linked or unlisted.secret or lacks_list):
+        missing.append(advice)
+    _refuse([*secrets_in_listed_files(path), *missing])
     faults, remarks = try_assignment(notebook, beside)
     if faults:
-        unlisted = find_unlisted(path.parent, hand_in_of(notebook).cells, dict(beside.files))
-        if advice := unlisted.advice(str(list_beside(path))):
+        if advice:
             faults.append(advice)
         raise ReleaseError("\n  ".join(["not released, because it would be graded wrongly:", *faults]))
     for remark in remarks:

@@ -2,36 +2,64 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from dslab.common.outputs import record_of
-from dslab.common.public_list import HIDDEN, files_below, find_listed, is_listed, lines_to_add, list_beside, read_lines
+from dslab.common.public_list import (
+    HIDDEN,
+    files_below,
+    find_listed,
+    is_listed,
+    lines_to_add,
+    list_beside,
+    marked_folder,
+    read_lines,
+    read_marked,
+)
+from dslab.grading.reading.hand_in_file import HandIn
+from dslab.grading.reading.unlisted_files import used_only_by_checks
 from dslab.release.files import Files
-from dslab.release.selection.links import links_in_file
-from dslab.release.selection.safety_net import remedy_for, why_refused
+from dslab.release.selection.links import links_in_file, with_linked_files
+from dslab.release.selection.safety_net import ONLY_FOR_CHECKS, remedy_for, remedy_for_checks_file, why_refused
 
 
-def unsafe_files(path: Path, files: Files, by_own_line: set[str]) -> Iterator[str]:
-    """Yield a sentence for each listed file of the assignment at `path` that students must not get."""
+def unsafe_files(path: Path, files: Files, assignments: Mapping[Path, HandIn]) -> Iterator[str]:
+    """Yield a sentence for each listed file of the assignment at `path` that students must not get.
+
+    `assignments` has all instructor notebooks in its folder, because several weeks may share a listed folder.
+    """
+    list_name = list_beside(path).name
+    marked = read_marked(list_beside(path))
+    for name in sorted(marked):
+        if (path.parent / name).is_dir():
+            yield marked_folder(list_name, name)
     hidden = {(path.parent / name).read_bytes(): name for name in files_below(path.parent, path.parent / HIDDEN)}
+    for_checks: set[str] = set()
+    for assignment in assignments.values():
+        for_checks |= used_only_by_checks(path.parent, assignment.cells, also_shown=assignments[path].cells)
     for name, data in files.items():
-        has_own_line = name in by_own_line
-        reason = why_refused(data, has_own_line=has_own_line)
-        if not reason and not has_own_line and data.strip() and data in hidden:
+        is_marked = name in marked
+        reason = why_refused(name, data, is_marked=is_marked)
+        if not reason and not is_marked and data.strip() and data in hidden:
             reason = f"a copy of {hidden[data]}"
         if reason:
-            yield f'"{name}" is listed, but it is {reason}. {remedy_for(data, list_beside(path).name)}'
+            yield f'"{name}" is listed, but it is {reason}. {remedy_for(name, data, list_name)}'
+        elif name in for_checks and not is_marked:
+            yield f'"{name}" is listed, but it is {ONLY_FOR_CHECKS}. {remedy_for_checks_file(list_name)}'
 
 
-def dead_links(path: Path, files: Files) -> Iterator[str]:
-    """Yield the lines to add if one of the released `files` links to a file that stays behind."""
-    targets = {target for name, data in files.items() for target in links_in_file(name, data)}
-    # Other notebooks are released on their own.
-    others = sorted(target for target in targets - files.keys() if not target.endswith(".ipynb"))
-    if unlisted := [name for name in others if name in find_listed(path.parent, [name]).by_own_line]:
-        lines = lines_to_add(str(list_beside(path)), unlisted)
-        yield f"its text links to files that students would not get. Remove those links, or {lines}"
+def dead_links(path: Path, files: Files) -> set[str]:
+    """Return the files that stay behind, although one of the released `files` links to them."""
+
+    def find_unlisted(name: str) -> Path | None:
+        # Other notebooks are released on their own.
+        if name in files or name.endswith(".ipynb"):
+            return None
+        return path.parent / name if name in find_listed(path.parent, [name]).files else None
+
+    targets = [target for name, data in files.items() for target in links_in_file(name, data)]
+    return with_linked_files(targets, find_unlisted)
 
 
 def left_from_earlier(path: Path, folder: Path, files: Files) -> Iterator[str]:

@@ -84,7 +84,20 @@ def _selected(root: Path, package: bool) -> Selection:
     selection = select(root, [part for part in parts_for_students(package=True) if part not in (RELEASED, COLAB)])
     selection.keep_to(parts_for_students(package))
     selection.files = for_students(selection.files, package)
-    return selection.check()
+    return selection
+
+
+def _refuse_faults(selection: Selection, root: Path, folder: Path) -> list[str]:
+    """Raise one CourseError for all that is unsafe, missing or ungradable. Otherwise return the trial's warnings."""
+    faults = [*selection.faults.values(), *_unlisted_in_earlier(selection, folder)]
+    warnings = []
+    try:
+        warnings = refuse_ungradable(root / "notebooks")
+    except CourseError as error:
+        faults.append(str(error))
+    if faults:
+        raise CourseError("\n".join(faults))
+    return warnings
 
 
 def _release(selection: Selection, root: Path, folder: Path, package: bool, solutions: Solutions | None,
@@ -100,7 +113,6 @@ def _release(selection: Selection, root: Path, folder: Path, package: bool, solu
             address = address_in(folder) if colab is None else colab
             if address not in ("", "none") and package:
                 files = with_colab(files, git_address(address))
-            _refuse_unlisted(selection, folder)
             _refuse_changed_leaks(selection, files, folder)
             link = link_in(read(folder / "README.md") or b"") if binder is None else binder
             if link and package:
@@ -134,12 +146,12 @@ def _answered_in(model_answers: bytes) -> set[str]:
     return set(re.findall(r"---- model answer: (\S+) ----", model_answers.decode("utf-8", "replace")))
 
 
-def _refuse_unlisted(selection: Selection, folder: Path) -> None:
+def _unlisted_in_earlier(selection: Selection, folder: Path) -> Iterator[str]:
     """Students may need a file of an earlier release, so only the lecturer can say whether it should go."""
     released = dict(from_json(read(folder / RELEASED))).keys() & set(names_below(folder))
     if unlisted := sorted(name for name in released if selection.held.get(name) == NOT_LISTED):
-        raise CourseError(f"Nothing was released, because {folder} has files from an earlier release that are not "
-                          f"listed. Delete them there, or {lines_to_add(PUBLIC, unlisted)}")
+        addition = lines_to_add(PUBLIC, unlisted)
+        yield f"{folder} has files from an earlier release that are not listed. Delete them there, or {addition}"
 
 
 def _refuse_changed_leaks(selection: Selection, files: Files, folder: Path) -> None:
@@ -147,7 +159,7 @@ def _refuse_changed_leaks(selection: Selection, files: Files, folder: Path) -> N
     earlier = from_json(read(folder / RELEASED))
     for name in sorted(dict(earlier).keys() & set(names_below(folder)) - files.keys()):
         data = (folder / name).read_bytes()
-        if (name, file_hash(data)) not in earlier and (why := why_refused(data, selection.secrets)):
+        if (name, file_hash(data)) not in earlier and (why := why_refused(name, data, selection.secrets)):
             raise CourseError(f"{folder / name} was changed after its release and is not meant for students ({why}): "
                               f"move it out of {folder}")
 
@@ -156,7 +168,7 @@ def _report_folder(selection: Selection, files: Files, folder: Path) -> Iterator
     """Name the leaks that somebody has put into a release's folder by hand."""
     present = set(names_below(folder))
     for name in sorted(present - files.keys()):
-        if why := why_refused((folder / name).read_bytes(), selection.secrets):
+        if why := why_refused(name, (folder / name).read_bytes(), selection.secrets):
             yield f"Warning: move {folder / name} elsewhere before students get the folder. It was not released: {why}"
 
 
@@ -214,7 +226,7 @@ def main(argv: Sequence[str]) -> int:
         refuse_stale(ROOT / "notebooks")
         solutions = Solutions.asked(ROOT, options.solutions, options.withdraw, options.closed)
         selection = _selected(ROOT, not options.notebooks_only)
-        warnings = refuse_ungradable(ROOT / "notebooks")
+        warnings = _refuse_faults(selection, ROOT, options.course)
         files = _release(selection, ROOT, options.course, not options.notebooks_only, solutions, link, colab)
         warnings += [*_report_folder(selection, files, options.course), *_report_plan(ROOT / "notebooks")]
     except OSError as error:

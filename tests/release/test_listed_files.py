@@ -102,14 +102,27 @@ def test_a_release_stops_if_a_cell_links_to_or_imports_an_unlisted_file(root, tm
         given_out(root / "notebooks")
 
 
-def test_a_release_stops_if_an_earlier_one_has_an_unlisted_file(root, tmp_path):
+def test_a_release_stops_if_an_earlier_one_has_an_unlisted_file(root, tmp_path, monkeypatch):
     name, out = "notebooks/data/delays.csv", tmp_path / "out"
+    monkeypatch.setattr(release, "ROOT", root)
     release_course(root, out, package=False)
     put(root, {PUBLIC: "\n".join(PART.keys() - {name})})
     with pytest.raises(CourseError, match=f"add these lines to {PUBLIC}:\n    {name}$"):
-        release_course(root, out, package=False)
+        release.main(["--course", str(out), "--notebooks-only"])
     (out / name).unlink()
-    assert name not in release_course(root, out, package=False)
+    assert release.main(["--course", str(out), "--notebooks-only"]) == 0
+    assert not (out / name).exists()
+
+
+def test_one_refusal_names_all_that_the_course_lacks(root, tmp_path, monkeypatch):
+    monkeypatch.setattr(release, "ROOT", root)
+    release_course(root, tmp_path / "out", package=False)
+    pages = {"notebooks/a.md": "[b](b.md)", "notebooks/b.md": "[c](c.txt)", "notebooks/c.txt": ""}
+    put(root, pages | {PUBLIC: "notebooks/a.md"})
+    with pytest.raises(CourseError) as refusal:
+        release.main(["--course", str(tmp_path / "out"), "--notebooks-only"])
+    lines = {line.strip() for line in str(refusal.value).splitlines() if line.startswith("    ")}
+    assert lines == {*PART, "notebooks/b.md", "notebooks/c.txt"}
 
 
 def own_files(root, lines, files):

@@ -96,8 +96,8 @@ def test_secrets_are_refused_in_a_form_in_which_a_handout_goes_out(tmp_path, dis
     ("member", "is_refused"),
     [("starter/.env", True), (".git/config", True), ("a/.gitignore", False), ("_rels/.rels", False), ("./a", False)],
 )
-def test_not_even_its_own_line_releases_an_archive_with_a_private_dot_file(tmp_path, member, is_refused):
-    files = {"notebooks/starter.zip": gzip.compress(zipped("text", member)), PUBLIC: "notebooks/starter.zip"}
+def test_not_even_a_mark_releases_an_archive_with_a_private_dot_file(tmp_path, member, is_refused):
+    files = {"notebooks/starter.zip": gzip.compress(zipped("text", member)), PUBLIC: "harmless: notebooks/starter.zip"}
     assert ("notebooks/starter.zip" in decide(tmp_path, files).faults) == is_refused
 
 
@@ -144,7 +144,7 @@ def test_a_second_decision_sees_what_has_changed(tmp_path):
 
 def test_the_lecturer_overrules_a_doubt_but_not_marks(tmp_path):
     files = {"notebooks/a.py": SOLUTION, "notebooks/b.csv": MARKS}
-    selection = decide(tmp_path, files | {"notebooks/source/public.txt": "\ufeff" + "\r\n".join(files)})
+    selection = decide(tmp_path, files | {PUBLIC: "\n".join(f"harmless: {name}" for name in files)})
     assert [*selection.files] == ["notebooks/a.py"]
 
 
@@ -188,10 +188,10 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
             "notebooks/leak": CHECK,
             "dslab/widgets/labextensions/leak.js": MARKS,
             "dslab/widgets/labextensions/a.js": "",
-            "notebooks/a.old": "",
-            PUBLIC: "notebooks/a.old\nnotebooks/private/\ndslab/widgets/labextensions/a.js",
+            "notebooks/a.log": "",
+            PUBLIC: "notebooks/a.log\nnotebooks/private/\ndslab/widgets/labextensions/a.js",
             "notebooks/unnamed-leak.md": "mine",
-            ".gitignore": "private/\n*.old\n",
+            ".gitignore": "private/\n*.log\n",
             "notebooks/private/leak.md": "mine",
         },
     )
@@ -204,7 +204,7 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
         put(tmp_path / "unpacked", {file.name.partition("/")[2]: archive.extractfile(file).read() for file in archive})
     names = wheel_of(root)
     assert names == wheel_of(tmp_path / "unpacked") and "leak" not in names and "source" not in names
-    assert "dslab/notebooks/a.old" in names and "share/jupyter/labextensions/a.js" in names
+    assert "dslab/notebooks/a.log" in names and "share/jupyter/labextensions/a.js" in names
     assert "share/jupyter/labextensions/a.js" in wheel_of(root, "editable")
     assert "etc/jupyter/jupyter_server_config.d/dslab.json" in wheel_of(root, "editable")  # as Binder installs it
 

@@ -192,7 +192,7 @@ def test_files_come_back_and_no_experiment_is_lost(tmp_path, monkeypatch):
 @pytest.mark.slow
 def test_no_release_site_or_wheel_contains_a_kept_answer_a_review_or_a_model_answer(clone, release, verdict):
     verdict(clone, ECHO, PASSING, passes=True)
-    assert why_refused((clone / FILE).read_bytes(), has_own_line=True)  # even under another name
+    assert why_refused("other", (clone / FILE).read_bytes(), is_marked=True)  # even under another name
     put(clone / ".dslab-review", "canary")
     packaging = ("pyproject.toml", "README.md", "LICENSE", "dslab/py.typed", "dslab/commands/nbval_notice.py")
     released, site = tree(release().parent), given_out(clone)

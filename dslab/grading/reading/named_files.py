@@ -8,13 +8,14 @@ student's own folder, where nothing is secret.
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
+from fnmatch import fnmatchcase
 from itertools import islice
 from pathlib import Path, PurePosixPath
 
 from dslab.check.exercises.modules import imported_names, is_reserved, top_level
-from dslab.common.public_list import HIDDEN, files_below
+from dslab.common.public_list import HIDDEN, files_below, is_backup
 
 MAX_FILES = 1000
 _QUOTED = re.compile(r"""(["'])([^"'\n]{1,200})\1|\]\(([^)\s]{1,200})""")  # a string, or a link in Markdown
@@ -51,6 +52,40 @@ def named_files(folder: Path, texts: Iterable[str], without: Collection[str] = (
     return list(found)
 
 
+def named_only_by_checks(folder: Path, hidden_checks: Sequence[str], other_texts: Sequence[str]) -> set[str]:
+    """Return the files that these hidden checks name, but no other text does. They may hold the expected results."""
+    secret_texts = _with_modules(folder, _with_modules(folder / HIDDEN, hidden_checks))
+    open_texts = _with_modules(folder, other_texts)
+    named_in_secret = named_files(folder, secret_texts)
+    named_openly = set(named_files(folder, open_texts))
+    secret_names = _file_names_in(secret_texts)
+    open_names = _file_names_in(open_texts)
+    found = set()
+    for file in {*named_in_secret, *named_openly}:
+        name = PurePosixPath(file).name
+        # Visible code may name only the folder of a file that a hidden check names itself.
+        is_singled_out = any(fnmatchcase(name, pattern) for pattern in secret_names - open_names)
+        if name not in open_names and (is_singled_out or file not in named_openly):
+            found.add(file)
+    return found
+
+
+def _with_modules(folder: Path, texts: Sequence[str]) -> list[str]:
+    """Return these texts, and those of the modules in `folder` that they name."""
+    extended = list(texts)
+    for file in named_files(folder, texts):
+        if file.endswith(".py"):
+            with suppress(OSError):  # whoever reads the file for its use will say so
+                extended.append((folder / file).read_text("utf-8", "replace"))
+    return extended
+
+
+def _file_names_in(texts: Iterable[str]) -> set[str]:
+    """Return the last step of each path or pattern in these texts. One such as `*.txt` singles out no file."""
+    steps = {name.rpartition("/")[2] for text in texts for name in _names_in(text, "")}
+    return {step for step in steps if not step.startswith("*")}
+
+
 def _names_in(text: str, module: str) -> Iterator[str]:
     """Yield what may be a path or a pattern. `module` is the path of the text's file, or "" for a cell."""
     for match in _QUOTED.finditer(text):
@@ -77,11 +112,12 @@ def _files_called(folder: Path, name: str, entries: Collection[str]) -> list[str
         if "*" in name:
             files = filter(Path.is_file, islice(folder.glob(place.as_posix()), MAX_FILES))
             paths = sorted(file.relative_to(folder).as_posix() for file in files)
+            paths = [path for path in paths if not is_backup(path)]
             return [path for path in paths if path.partition("/")[0] in entries and "/." not in path]
         if (folder / place).is_file():
             return [place.as_posix()]
         # A word in quotes may name a folder by accident, such as one with hand-ins or reports.
         paths = list(islice(files_below(folder, folder / place), MAX_FILES + 1))
         is_work = any(path.endswith((".ipynb", "/results.json")) for path in paths)
-        return [] if is_work or len(paths) > MAX_FILES else sorted(paths)
+        return [] if is_work or len(paths) > MAX_FILES else sorted(path for path in paths if not is_backup(path))
     return []

@@ -8,7 +8,7 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from dslab.check.exercises.modules import find_modules
-from dslab.common.public_list import HIDDEN, Listed, files_below, find_listed, list_beside, read_lines
+from dslab.common.public_list import HIDDEN, MARK, files_below, find_listed, list_beside, no_such_files, read_lines
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.grading.reading.named_files import MAX_FILES, is_for_grader
 
@@ -23,11 +23,13 @@ class Beside(NamedTuple):
     Attributes:
         given: number of the files that students may have; only hidden checks and solutions use the others.
         key: a fingerprint of everything; "" if there is no file.
+        marked: the files that the course's list marks as harmless, so that `copy_for` can pass the marks on.
     """
 
     files: tuple[tuple[str, bytes], ...] = ()
     given: int = 0
     key: str = ""
+    marked: tuple[str, ...] = ()
 
     @property
     def public(self) -> list[str]:
@@ -55,7 +57,8 @@ class Beside(NamedTuple):
         """Returns what must lie beside a copy of the instructor's notebook: the files, their list and `hidden/`."""
         given = dict(self.files[: self.given])
         hidden = {name: data for name, data in self.files[self.given :] if name.startswith(f"{HIDDEN}/")}
-        lines = ["# The files that students get with this notebook.", *given]
+        lines = ["# The files that students get with this notebook."]
+        lines += [f"{MARK} {name}" if name in self.marked else name for name in given]
         list_name = list_beside(Path(notebook)).name
         list_text = "".join(f"{line}\n" for line in lines)
         return given | hidden | {list_name: list_text.encode()}
@@ -64,7 +67,7 @@ class Beside(NamedTuple):
 NOTHING = Beside()
 
 
-def listed_beside(path: Path) -> Listed:
+def listed_beside(path: Path) -> list[str]:
     """Returns the files in the list of the assignment at `path`.
 
     Raises:
@@ -77,11 +80,11 @@ def listed_beside(path: Path) -> Listed:
     except (OSError, UnicodeError) as error:
         raise HandInError(f"{name} cannot be read ({error}): save it again as plain text") from None
     if listed.missing:
-        raise HandInError(f'{name} lists "{listed.missing[0]}", but there is no such file in the notebook\'s folder')
+        raise HandInError(no_such_files(name, listed.missing))
     for file in listed.files:
         if (path.parent / file).resolve().is_relative_to(hidden):
             raise HandInError(f'{name} lists "{file}", but students never get a file of {HIDDEN}/: remove that line')
-    return listed
+    return listed.files
 
 
 def read_files(folder: Path, names: Sequence[str]) -> dict[str, bytes]:
@@ -122,7 +125,7 @@ def beside_of(folder: Path, given: Iterable[str], *, with_hidden: bool = True) -
 
 def read_beside(path: Path) -> Beside:
     """Returns the files that go with the instructor's notebook at `path`. Raises HandInError if one is missing."""
-    return beside_of(path.parent, listed_beside(path).files)
+    return beside_of(path.parent, listed_beside(path))
 
 
 def write_beside(files: Iterable[tuple[str, bytes]], folder: Path) -> None:

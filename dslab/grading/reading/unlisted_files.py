@@ -15,7 +15,7 @@ from dslab.check.exercises.own_work import BUILDS
 from dslab.common.public_list import HIDDEN, lines_to_add, list_beside
 from dslab.grading.reading import regions
 from dslab.grading.reading.hand_in_file import HandIn, HandInCell, HandInError
-from dslab.grading.reading.named_files import named_files
+from dslab.grading.reading.named_files import named_files, named_only_by_checks
 from dslab.grading.reading.support_files import Beside, read_beside
 
 _ONLY_TO_LOOK_AT = (".md", ".pdf", ".html", ".png", ".jpg", ".jpeg", ".gif", ".svg")
@@ -27,17 +27,25 @@ class Unlisted(NamedTuple):
     for_students: list[str]
     secret: list[str]
 
+    def including(self, linked: Collection[str]) -> Unlisted:
+        """Return these files together with those that the students' text links to."""
+        secret = [name for name in self.secret if name not in linked]
+        return Unlisted(sorted({*self.for_students, *linked}), secret)
+
     def advice(self, list_name: str, prefix: str = "") -> str:
         """Say what to do with them, or return "". `prefix` leads from the list's root to the notebook's folder."""
         steps = []
         if self.for_students:
             lines = lines_to_add(list_name, [prefix + name for name in self.for_students])
-            steps.append(f"it uses files that students would not get. If they are meant for students, {lines}")
+            steps.append(
+                "it uses or links to files that students would not get. Remove those references or, if the files are "
+                f"meant for students, {lines}"
+            )
         if self.secret:
             moves = "".join(f"\n    {prefix}{name} -> {prefix}{HIDDEN}/{name}" for name in self.secret)
             steps.append(
                 "only its solutions or hidden checks use these files. Move them as shown, and leave the code as it is, "
-                f"or else add them to {list_name}:{moves}"
+                f"or add them to {list_name} if students may read them:{moves}"
             )
         return "\n  Also, ".join(steps)
 
@@ -62,6 +70,18 @@ def find_unlisted(folder: Path, cells: Sequence[HandInCell], known: Collection[s
     whole = "\n".join(cell.source for cell in code)
     public = [name for name in public if Path(name).name in visible or Path(name).name not in whole]
     return Unlisted(for_students=sorted(set(public) - skipped), secret=sorted(set(used) - skipped - set(public)))
+
+
+def used_only_by_checks(folder: Path, cells: Sequence[HandInCell], also_shown: Sequence[HandInCell] = ()) -> set[str]:
+    """Return the files that only the hidden checks in `cells` name, apart from those that `also_shown` need."""
+    hidden_checks = []
+    for cell in cells:
+        if cell.kind == "code" and cell.dslab.get("hidden"):
+            hidden_checks.append(cell.source)
+        elif cell.kind == "code" and not _is_withheld(cell) and _without_hidden_tests(cell) != cell.source:
+            hidden_checks.append(cell.source)  # whole, since the hidden lines alone may not be valid Python
+    other_texts = [_without_hidden_tests(cell) for cell in (*cells, *also_shown)]
+    return named_only_by_checks(folder, hidden_checks, other_texts)
 
 
 def checked_beside(path: Path, notebook: HandIn, *, trusts_list: bool = True) -> Beside:

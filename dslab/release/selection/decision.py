@@ -17,27 +17,32 @@ from dslab.common.public_list import (
     COURSE_FILES,
     COURSE_LIST,
     HIDDEN,
+    how_to_mark,
     is_listed,
     leads_to_dot_file,
     lines_to_add,
+    marked_folder,
+    no_such_files,
     read_lines,
+    read_marked,
 )
 from dslab.common.review_notebook import REVIEW_NOTEBOOK, review_notebook
 from dslab.common.terminal import command_line
+from dslab.grading.reading.named_files import named_only_by_checks
 from dslab.release.cells import has_name, is_answered, key, parse, to_bytes
 from dslab.release.files import COURSE_FILE, SOURCES, CourseError, Files, is_hidden, is_local, omitted_in, read
 from dslab.release.front_page import README, has_own_readme
 from dslab.release.selection import private_kinds
-from dslab.release.selection.links import links_in_file, links_in_text
-from dslab.release.selection.safety_net import remedy_for, why_refused
-from dslab.release.selection.secret_text import Secrets, secrets_in
+from dslab.release.selection.links import links_in_file, links_in_text, with_linked_files
+from dslab.release.selection.safety_net import ONLY_FOR_CHECKS, remedy_for, remedy_for_checks_file, why_refused
+from dslab.release.selection.secret_text import Secrets, checks_and_other_cells, secrets_in
 from dslab.release.selection.unpacking import members_of
 
 PUBLIC = f"notebooks/{COURSE_LIST}"
 REVIEW = f"notebooks/{REVIEW_NOTEBOOK}"
 NOT_LISTED = "not listed"
 PACKAGE_LIST = Path(__file__).with_name("package_files.txt")  # what dslab ships; all else there is a lecturer's
-_SEE = 'see "What students get" in dslab/docs/giving-out.md'
+_IF_HARMLESS = f"If students may read it, {how_to_mark(PUBLIC)}"
 
 # These teach dslab's formats, so they look like sources and projects, and a lecturer's exercise may be made from them.
 _EXAMPLES = re.compile(
@@ -54,6 +59,7 @@ class Selection:
 
     Attributes:
         public: the paths that the lecturer has listed in PUBLIC.
+        marked: those of `public` that the lecturer has marked as harmless.
         own: those of `files` that the lecturer has added.
         held: why each other file stays behind. The sources, `hidden/` and dot-files are not mentioned.
         faults: for each file that can't go out, or that the release would lack, a sentence with the remedy.
@@ -61,6 +67,7 @@ class Selection:
 
     secrets: Secrets
     public: set[str]
+    marked: set[str]
     files: Files = field(default_factory=dict)
     own: list[str] = field(default_factory=list)
     held: dict[str, str] = field(default_factory=dict)
@@ -75,10 +82,8 @@ class Selection:
     def check_made(self, pages: Files) -> None:
         """Raise CourseError if one of these pages, which were made from the sources, quotes a secret."""
         for name, data in pages.items():
-            if name not in self.public and (reason := self.secrets.quoted(self.secrets.shingles_in(data))):
-                raise CourseError(
-                    f"{name}: {reason}. Remove that text from its source. If it is not confidential, {_SEE}"
-                )
+            if name not in self.marked and (reason := self.secrets.quoted(self.secrets.shingles_in(data))):
+                raise CourseError(f"{name}: {reason}. Remove that text from its source. {_IF_HARMLESS}")
 
     def keep_to(self, parts: Collection[str]) -> None:
         """Neither report nor refuse what lies outside these folders."""
@@ -118,6 +123,7 @@ def select(root: Path, parts: Collection[str], notebooks: Path | None = None) ->
     for part in parts:
         selector.collect(part, selector.notebooks if part == "notebooks" else root / part)
     selector.refuse_missing(parts)
+    selector.refuse_marked_folders()
     return selector.decide()
 
 
@@ -141,11 +147,14 @@ class _Selector:
             self.public = set(read_lines(notebooks / COURSE_LIST))
         except UnicodeError:
             raise CourseError(f"{PUBLIC} is not a text file: save it again as plain text") from None
-        self.selection = Selection(secrets_in(notebooks), self.public)
+        self.marked = read_marked(notebooks / COURSE_LIST)
+        self.selection = Selection(secrets_in(notebooks), self.public, self.marked)
         self.candidates: Files = {}
         self.written: dict[str, str] = {}  # what dslab has recorded as its output, by digest
         self.hidden: dict[str, str] = {}  # the paths of the files in `hidden/`, likewise
         self.seen: set[str] = set()
+        self.unlisted: dict[str, Path] = {}
+        self.folders: set[str] = set()
         self.package = set(PACKAGE_LIST.read_text("utf-8").splitlines())
         self._omit_drafts()
 
@@ -182,6 +191,7 @@ class _Selector:
             if is_wanted:
                 self.selection.faults[name] = f"{name} is listed, but it is {reason}. Copy what students need instead"
         elif path.is_dir():
+            self.folders.add(name)
             self._note_outputs(path)
             for entry in sorted(path.iterdir()):
                 inner = f"{name}/{entry.name}"
@@ -196,17 +206,25 @@ class _Selector:
             self.candidates[name] = path.read_bytes()
         elif path.is_file():
             self.selection.held[name] = NOT_LISTED
+            self.unlisted[name] = path
 
     def refuse_missing(self, parts: Collection[str]) -> None:
         """Refuse each line that gives out nothing, since students would lack what the lecturer has meant."""
         for line in sorted(self.public):
-            # Other lines name a source or a page of the site, and only allow a quotation in it.
+            if re.match(r"[^/]*[:\s]", line):  # such as a misspelt mark before the path
+                self.selection.faults[f"{PUBLIC}: {line}"] = no_such_files(PUBLIC, [line])
+            # Other lines name a source or a page of the site, and their marks only allow a quotation in it.
             if line.partition("/")[0] not in parts or f"{line}/".startswith(SOURCES):
                 continue
             if is_hidden(f"{line}/"):
                 self.selection.faults[line] = f"{PUBLIC} lists {line}, but {HIDDEN}/ never goes out: remove that line"
             elif line not in self.seen:
-                self.selection.faults[line] = f"{PUBLIC} lists {line}, but there is no such file: correct that line"
+                self.selection.faults[line] = no_such_files(PUBLIC, [line])
+
+    def refuse_marked_folders(self) -> None:
+        """Refuse each mark on a folder's line, which would overrule nothing."""
+        for folder in sorted(self.marked & self.folders):
+            self.selection.faults[folder] = marked_folder(PUBLIC, folder)
 
     def _note_outputs(self, folder: Path) -> None:
         """Remember what dslab wrote into a folder, to know these files under any name."""
@@ -248,6 +266,7 @@ class _Selector:
                 self._check_listed_file(name, data)
             if name not in self.package:
                 selection.own.append(name)
+        self._refuse_files_of_checks()
         for name, reason in secrets.repeated.items():
             self._refuse(name, reason)
         selection.files = {name: data for name, data in self.candidates.items() if name not in selection.faults}
@@ -266,16 +285,35 @@ class _Selector:
         return bool(place and (notebook := parse(path.read_bytes())) and key(notebook, "name") == place[1])
 
     def _check_listed_file(self, name: str, data: bytes) -> None:
-        has_own_line = name in self.public
+        is_marked = name in self.marked
         digest = _digest(data)
-        reason = why_refused(data, self.selection.secrets, has_own_line=has_own_line)
-        remedy = remedy_for(data, PUBLIC) if reason else f"Move that file elsewhere, or take it out of {PUBLIC}"
-        if data.strip() and not has_own_line and digest in self.hidden:
-            reason = reason or f"a copy of {self.hidden[digest]}"
-        if data and not reason:
-            reason = self.written.get(digest, "")
+        reason = why_refused(name, data, self.selection.secrets, is_marked=is_marked)
+        if not reason and data.strip() and not is_marked and digest in self.hidden:
+            reason = f"a copy of {self.hidden[digest]}"
         if reason:
-            self.selection.faults[name] = _printable(f"{name}: {reason}. {remedy}")
+            self.selection.faults[name] = _printable(f"{name}: {reason}. {remedy_for(name, data, PUBLIC)}")
+        elif data and digest in self.written:
+            remedy = f"Move that file elsewhere, or take it out of {PUBLIC}"
+            self.selection.faults[name] = _printable(f"{name}: {self.written[digest]}. {remedy}")
+
+    def _refuse_files_of_checks(self) -> None:
+        """Refuse the lecturer's files that only hidden checks name, in either folder that has notebooks."""
+        unmarked = {name for name in self.selection.own if name.startswith("notebooks/")} - self.marked
+        if not unmarked:
+            return
+        for subfolder in ("", "workshops/"):
+            hidden_checks, other_cells = [], []
+            for path in sorted(self.notebooks.glob("source/**/*.py")):
+                name = path.relative_to(self.notebooks).as_posix()
+                is_here = name.startswith("source/workshops/") == bool(subfolder)
+                if is_here and not name.startswith("source/kept/") and path.is_file():
+                    checks, others = checks_and_other_cells(name, path.read_bytes())
+                    hidden_checks += checks
+                    other_cells += others
+            files = named_only_by_checks(self.notebooks / subfolder, hidden_checks, other_cells)
+            for name in sorted(unmarked & {f"notebooks/{subfolder}{file}" for file in files}):
+                fault = f"{name}: {ONLY_FOR_CHECKS}. {remedy_for_checks_file(PUBLIC)}"
+                self.selection.faults.setdefault(name, _printable(fault))
 
     def _check_course_file(self, name: str, data: bytes) -> None:
         if name.endswith(".ipynb") and (fault := notebook_fault(name, data)):
@@ -286,18 +324,19 @@ class _Selector:
             self._refuse(name, secrets.quoted(secrets.shingles_in(_PICTURE.sub(b"", text))))
 
     def _refuse(self, name: str, reason: str) -> None:
-        if reason and name not in self.public:
+        if reason and name not in self.marked:
             remedy = "Remove that text"
             if name in self.built:
                 remedy = f"Run `{command_line('build')} {Path(name).stem}`, and make sure that no cell shows that text"
-            self.selection.faults[name] = f"{name}: {reason}. {remedy}. If it is not confidential, {_SEE}"
+            self.selection.faults[name] = f"{name}: {reason}. {remedy}. {_IF_HARMLESS}"
 
     def _refuse_dead_references(self) -> None:
         """Refuse a release whose text links to a file that stays behind, or whose code imports such a module."""
-        unlisted = {name for name, reason in self.selection.held.items() if reason == NOT_LISTED}
+        unlisted = set(self.unlisted)
         if not unlisted:
             return
-        needed = unlisted.intersection([*self._linked(), *self._imported(unlisted)])
+        referenced = unlisted.intersection([*self._linked(), *self._imported(unlisted)])
+        needed = with_linked_files(referenced, self.unlisted.get)
         for part in sorted({name.partition("/")[0] for name in needed}):
             names = sorted(name for name in needed if name.startswith(f"{part}/"))
             self.selection.faults[names[0]] = (

@@ -68,6 +68,16 @@ _OF_A_TRACE = re.compile(rb"op|operation|event|request|key")
 _PERSON = re.compile(rb"(e ?)?mail( add?resse?)?|adresse de courriel|user ?name|login|(sur|last |full |nach)name")
 _NAME = re.compile(rb"(first ?|given |family |vor)?name")  # things have names too, so this counts only beside marks
 _MARK = re.compile(rb"\b(grade|marks?|points|pts|score|bonus|bewertung|punkte|note)\b")
+_COPY = re.compile(
+    r"\.(old|backup|kept|tmp)[-\d]*$|\.(bak|orig)/|-copy\d+\b| - (copy|kopie|copie|copia)\b| copy( \d+)?\."
+    r"|conflicted copy|\.sync-conflict",
+    re.IGNORECASE,
+)
+
+
+def looks_like_copy(name: str) -> bool:
+    """Tell whether a path is one that people or their file managers give to an earlier version of a file."""
+    return bool(_COPY.search(name))
 
 
 def kind_of_output(text: bytes) -> str:

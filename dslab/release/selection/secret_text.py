@@ -70,6 +70,14 @@ def _passages(name: str, text: bytes) -> Iterator[tuple[str, int, bytes]]:
         line += body.count(b"\n") + 1
 
 
+def checks_and_other_cells(name: str, source: bytes) -> tuple[list[str], list[str]]:
+    """Return a source's hidden checks, and the cells that students see or answer."""
+    passages = [(kind, text.decode(errors="replace")) for kind, _, text in _passages(name, source)]
+    hidden_checks = [text for kind, text in passages if kind == HIDDEN]
+    other_cells = [text for kind, text in passages if kind in ("", SOLUTION)]
+    return hidden_checks, other_cells
+
+
 class Secrets:
     """The secrets of all sources in a folder of notebooks, also of those that the course omits.
 
