@@ -42,6 +42,27 @@ def names_used(code: types.CodeType) -> tuple[tuple[str, str], ...]:
     return tuple(dict.fromkeys((one.opname, one.argval) for one in instructions if one.opname in NAMING))
 
 
+@lru_cache(maxsize=4096)
+def attributes_assigned(code: types.CodeType) -> frozenset[str]:
+    """Returns the attributes that the code may assign or delete on anything but `self`, as in `Server.count += 1`."""
+    names = set()
+    for part in nested(code):
+        steps = [step for step in dis.get_instructions(part) if step.opname != "EXTENDED_ARG"]
+        for earlier, previous, step in zip(steps[:1] + steps, steps, steps[1:]):
+            # `x.count += 1` loads x, copies it and reads the attribute. Only a SWAP comes before its STORE_ATTR.
+            if step.opname == "LOAD_ATTR" and previous.opname == "COPY":
+                owner = earlier
+            elif step.opname in ("STORE_ATTR", "DELETE_ATTR") and previous.opname != "SWAP":
+                owner = previous
+            else:
+                continue
+            # From Python 3.13 on, one instruction may load two variables.
+            variable = owner.argval[-1] if isinstance(owner.argval, tuple) and owner.argval else owner.argval
+            if variable != "self":
+                names.add(step.argval)
+    return frozenset(names)
+
+
 def nested(code: types.CodeType) -> Iterator[types.CodeType]:
     """A piece of code, and the functions, classes and comprehensions inside it."""
     yield code

@@ -26,7 +26,7 @@ from numbers import Number
 from typing import Any
 
 from .bytecode import function_of, reached_from, used_from_outside
-from .constants import Constants, Named, named_in
+from .constants import Attribute, Constants, Named, assignable_in, named_in
 from .debuggers import debugger_calls
 from .errors import DeterminismError, NodeError
 from .misspellings import find_misspellings
@@ -67,8 +67,8 @@ def check_portable(classes: Mapping[str, type[Node]], runtime: str) -> None:
 
 
 @lru_cache(maxsize=512)
-def check_class(cls: type[Node], node: str, trusted: tuple[str, ...] = ()) -> list[Named]:
-    """Reads a node's class before it runs, and sorts its sets. Returns the constants that it names.
+def check_class(cls: type[Node], node: str, trusted: tuple[str, ...] = ()) -> tuple[list[Named], list[Attribute]]:
+    """Reads a node's class before it runs, and sorts its sets. Returns its constants and its assignable attributes.
 
     Args:
         cls: the class.
@@ -97,15 +97,19 @@ def check_class(cls: type[Node], node: str, trusted: tuple[str, ...] = ()) -> li
     for sentence in find_misspellings(cls, reached):
         warn_user(sentence)
     sort_sets(reached)
-    return [*named_in(reached)]
+    return [*named_in(reached)], [*assignable_in(reached)]
 
 
 def constants_of(classes: Mapping[Any, str], options: Mapping[str, Any] = {}, trusted: tuple[str, ...] = ()
                  ) -> Constants:
     """Checks classes, each given with its first node. Returns what must stay as it is now, the options included."""
-    return Constants([*((what, name, value()) for cls, node in classes.items()
-                        for what, name, value in check_class(cls, node, trusted)),
-                      *((f"the option {name!r}", name, value) for name, value in options.items())])
+    values, attributes = [], []
+    for cls, node in classes.items():
+        named, assignable = check_class(cls, node, trusted)
+        values += [(what, name, value()) for what, name, value in named]
+        attributes += assignable
+    values += [(f"the option {name!r}", name, value) for name, value in options.items()]
+    return Constants(values, attributes)
 
 
 def _check_kind(function: types.FunctionType, owner: str, name: str) -> None:

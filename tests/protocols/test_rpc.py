@@ -101,13 +101,11 @@ class CountsStarts(rpc.Stub):
 
 
 class ReadsTheClock(Plain):
-    """It counts its calls in the class, but its ids do not depend on that."""
+    """Its ids come from the clock, so it needs no disk."""
 
     durable = {}
-    calls = 0
 
     def on_call(self, sender, m):
-        ReadsTheClock.calls += 1
         self.n = self.now
         super().on_call(sender, m)
 
@@ -152,7 +150,7 @@ def counts_in_the_module(self, sender, m):
 
 
 @pytest.mark.parametrize(("change", "said"), [
-    ({"durable": {}, "last": 0, "on_call": counts_in_the_class}, "Your stub: uses different ids"),
+    ({"durable": {}, "last": 0, "on_call": counts_in_the_class}, ".last, which all nodes share"),
     ({"durable": {}, "on_call": counts_in_the_module}, "Your stub: uses different ids"),
     ({"on_call": lambda self, sender, m: uuid.uuid4()}, "How can your stub avoid this"),
     ({"on_start": lambda self: self.missing}, "What did your stub expect"),
