@@ -324,7 +324,8 @@ def explored(server):
 
 @pytest.mark.parametrize("server", [Deaf, Refuses, ReadsOnly])
 def test_explore_fails_a_silent_answer_only_where_replies_are_required(server, monkeypatch):
-    assert explored(server).passed
+    with expected_replies.in_check():
+        assert explored(server).passed
     monkeypatch.setattr(expected_replies, "_running_cell", lambda: expected_replies.REQUIRED)
     assert explored(Register).passed and not explored(server).passed
     with pytest.raises(CheckFailed, match=r"requires\s+replies"):

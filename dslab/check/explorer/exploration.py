@@ -78,7 +78,8 @@ class Exploration:
         self.roots_real: dict[int, int] = {}
         self.after_faults = [Goal(space, index) for index in range(len(space.system.after_faults))]
         self.deeds: list[Deed] = []     # of the counterexample
-        self._lacks_replies = False     # its check requires replies, and no run gives one
+        self._reply_advice = ""         # what to do, if a reply is required and no run gives it
+        self._tolerance_request = ""    # asks for `tolerates`, if the search cannot pass without it
         self._misread: str | None = None    # what is wrong with a command among the requests
 
     def __bool__(self) -> bool:
@@ -88,11 +89,12 @@ class Exploration:
     def passed(self) -> bool:
         """Whether the search was exhaustive, every property could be checked and held, and every goal was met.
 
-        The value is False if the system cannot take a single step, because such a search has tested nothing. If an
-        exercise's check requires replies, the value is also False unless each request is answered in at least one run.
+        The value is False if the search has tested too little: the system cannot take a single step, no run answers
+        any request although `replies` is not "never", or servers may stay down and `tolerates` is unknown. If an
+        exercise's check requires replies, each request must be answered in at least one run.
         """
         return bool(self.result == EXHAUSTED and self.transitions and all(self.goals.values())
-                    and not self.not_evaluable and not self._lacks_replies)
+                    and not self.not_evaluable and not self._reply_advice and not self._tolerance_request)
 
     @property
     def silence(self) -> str:
@@ -168,7 +170,9 @@ class Exploration:
                                        "search."]
             return list(self._timing)
         lines = [bounds_text(self.space), *omissions(self.space), *clock_caveats(self.space.judge)]
-        if self.silence:
+        if self._reply_advice:
+            lines.insert(0, f"The search has not passed. {self.silence} {self._reply_advice}.")
+        elif self.silence and self.space.system.replies != "never":
             lines.insert(0, f"Warning: {self.silence} Servers can satisfy safety properties by doing nothing, so check "
                             "that the servers reply and that the bounds allow them to.")
         for name, met in self.goals.items():
@@ -181,7 +185,9 @@ class Exploration:
             if (name := goal.function.__name__) not in self.not_evaluable:
                 lines.append(f"No dead end was found for the goal {name}. Runs that continue forever were not judged.")
         bounds, tolerates = self.space.bounds, self.space.system.tolerates
-        if self.after_faults and bounds.crashes + len(bounds.traitors) > tolerates:
+        if self._tolerance_request:
+            lines.insert(0, f"The search has not passed. {self._tolerance_request}")
+        elif self.after_faults and bounds.crashes + len(bounds.traitors) > tolerates:
             lines.append(f"Runs that end with more faulty servers than the system `tolerates` ({tolerates}) do not "
                          "count as dead ends.")
         return lines
@@ -257,7 +263,9 @@ class Exploration:
             told = f"exhausted: every property holds in all {seen}"
         if self.silence:
             told += f", but no run produced a reply to {unanswered_request(self.space)}"
-            told += ", and this check requires replies" if self._lacks_replies else ""
+            told += f", so the search has not passed. {self._reply_advice}" if self._reply_advice else ""
+        if self._tolerance_request:
+            told += f". The search has not passed. {self._tolerance_request.removesuffix('.')}"
         if reached := [name for name, met in self.goals.items() if met]:
             told += f". Reached in at least one run: {', '.join(reached)}"
         if self.space.judge.left_out:

@@ -37,7 +37,8 @@ from dslab.sim.guard import forbidden_calls
 from dslab.sim.numpy_numbers import accepts_numpy
 from dslab.sim.watchdog import watched
 
-from ..liveness.expected_replies import judge_silence
+from ..liveness.expected_replies import are_replies_required, judge_silence
+from ..liveness.tolerance import tolerance_request
 from .bounds import Bounds
 from .dead_ends import as_observer
 from .exploration import EXHAUSTED, Exploration, Stage
@@ -58,6 +59,8 @@ from .symmetry import Symmetry
 
 BYTES = 2_000_000_000       # of memory, unless another bound is given or less is free
 FEWEST_BYTES = BYTES // 32  # however little is free, so that the small searches of checks always come to their end
+REPLY_ADVICE = ("If the servers need timers to reply, raise `timeouts`. If they are silent by design, give the system "
+                'replies="never"')
 
 
 @accepts_numpy
@@ -171,8 +174,8 @@ def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], 
         try:
             with forbidden_calls(space.handlers), watched(space):
                 Search(found, told["states"], told["depth"], told["memory"], seed, progress, by_levels).run()
-            if bounds.requests and found.result == EXHAUSTED:
-                found._lacks_replies = judge_silence(found.silence, by_default=False)
+            if found.result == EXHAUSTED:
+                _note_untested(found)
             return found
         except Unsuited:
             by_levels = False
@@ -186,3 +189,16 @@ def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], 
         finally:
             if collecting:
                 gc.enable()
+
+
+def _note_untested(found: Exploration) -> None:
+    """Keeps an exhausted search from passing if it never saw a reply, or never required progress after a crash."""
+    system, bounds = found.space.system, found.space.bounds
+    if bounds.requests:
+        # If only some requests go unanswered, the store does work, and the bounds are probably too tight for the rest.
+        is_mute = not any(found.space.handlers.answers.values())
+        if judge_silence(found.silence, by_default=is_mute and system.replies != "never"):
+            # In a check the reader is a student, who can change neither the bounds nor the system.
+            found._reply_advice = "This check requires replies" if are_replies_required() else REPLY_ADVICE
+    if bounds.crashes or bounds.traitors:
+        found._tolerance_request = tolerance_request(system)

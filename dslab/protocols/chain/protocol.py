@@ -171,4 +171,4 @@ def cluster(nodes=3, *, server=Server, master=Master, clients=1, latency=LATENCY
     """
     classes = {f"n{i}": server for i in range(1, nodes + 1)}
     return System({**classes, "m": master}, clients=clients, network=Network(latency=latency), disk=disk,
-                  options=options, always=ALWAYS, eventually=EVENTUALLY, name="chain")
+                  options=options, always=ALWAYS, eventually=EVENTUALLY, name="chain", tolerates=0)  # m has no backup

@@ -245,4 +245,5 @@ def cluster(nodes=3, *, server=Server, service=ViewService, clients=1, latency=L
     """
     classes = {f"n{i}": server for i in range(1, nodes + 1)}
     return System({**classes, "v": service}, clients=clients, network=Network(latency=latency), disk=disk,
-                  options=options, always=ALWAYS, eventually=EVENTUALLY, name="primary-backup")
+                  options=options, always=ALWAYS, eventually=EVENTUALLY, name="primary-backup",
+                  tolerates=0)  # v has no backup

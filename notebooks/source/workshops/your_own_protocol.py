@@ -147,7 +147,7 @@ def no_stale_copy(world):
 
 
 def system_with(cache):
-    return System({"store": Store, "cache": cache}, clients=2, name=cache.__name__,
+    return System({"store": Store, "cache": cache}, clients=2, name=cache.__name__, tolerates=0,
                   always=[no_stale_copy, linearizable(initial="0")], after_faults=[every_request_is_answered])
 
 

@@ -317,4 +317,4 @@ def group_is_stable(world):
 
 
 def group(cls=Coordinator):
-    return System({"broker": cls, "x": Consumer, "y": Consumer}, after_faults=[group_is_stable])
+    return System({"broker": cls, "x": Consumer, "y": Consumer}, after_faults=[group_is_stable], tolerates=0)
