@@ -44,13 +44,14 @@ def as_run(source: Source, cell: SourceCell) -> SourceCell:
 def _with_last_value_asserted(text: str, last: ast.stmt) -> str:
     """False or a failed result fails a check, but inside a `with` statement nobody would see that value."""
     code = ast.get_source_segment(text, last) or ""
-    if not isinstance(last, ast.Expr) or isinstance(last.value, ast.Tuple):
+    if not isinstance(last, ast.Expr):
         return text
     if isinstance(last.value, ast.Call) and code.startswith(("print(", "display(", "dslab.judge_", "dslab.verify(")):
         return text
     start = text.index(code, sum(len(line) + 1 for line in text.split("\n")[: last.lineno - 1]))
     before, after = text[:start], text[start + len(code) :]
-    is_no_failure = f"{_IS_NO_FAILURE}({code})"
+    argument = f"({code})" if isinstance(last.value, ast.Tuple) else code
+    is_no_failure = f"{_IS_NO_FAILURE}({argument})"
     return f"{before}assert {code if is_bare_test(last) else is_no_failure}{after}"
 
 

@@ -25,6 +25,7 @@ from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.reading.required_programs import lacking
 from dslab.grading.reading.support_files import NOTHING, Beside
 from dslab.grading.running import worker
+from dslab.grading.running.model_endings import model_endings_in
 from dslab.grading.running.outcome import Outcome, Ran
 from dslab.grading.running.tracebacks import error_line
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
@@ -32,7 +33,8 @@ from dslab.grading.scoring.always_true import always_true
 from dslab.grading.scoring.own_exercises import empty_tests
 from dslab.grading.scoring.points import message_of
 from dslab.grading.scoring.reference_solution import ungradable_checks
-from dslab.grading.trial import cannot_be_graded, faults_in_text
+from dslab.grading.scoring.unheeded_results import unheeded_results
+from dslab.grading.trial import cannot_be_graded, faults_in_text, unreadable_endings
 from dslab.marks.assignment import Assignment
 from dslab.sandbox import confinement
 
@@ -259,7 +261,10 @@ def prove(
         done = _run_all(assignment, [*runs, *calling], beside, workers, timeout)
     except (CallError, DiedError) as error:
         return [*problems, f"the exercises could not be verified: {error or 'the process exited'}"]
-    if reasons := always_true(assignment, beside) | ungradable_checks(assignment, done[:1]):
+    reasons = always_true(assignment, beside) | unheeded_results(assignment, beside)
+    reasons |= unreadable_endings(assignment, model_endings_in(assignment, done[0]))
+    reasons |= ungradable_checks(assignment, done[:1])
+    if reasons:
         return problems + cannot_be_graded(reasons)  # whatever else fails would hide the reason
     problems += faults_in_text(assignment, beside) + empty_tests(assignment, done[0].feedback)
     right, blank, *mutated = [ran.outcomes for ran in done[: len(runs)]]

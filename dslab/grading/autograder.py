@@ -68,11 +68,11 @@ def _upload(assignment: Assignment, folder: Path) -> Found:
     return named[0]
 
 
-def _grade(assignment: Assignment, beside: Beside, layers: tuple[str, ...]) -> Result:
+def _grade(assignment: Assignment, beside: Beside, layers: tuple[str, ...], own: bytes | None = None) -> Result:
     timeout = float(Path("source/timeout.txt").read_text("utf-8"))
     with TemporaryDirectory() as folder, Here(1) as machine:
         graded = grade_class(assignment, [_upload(assignment, Path(folder, "class"))], Path(folder, "out"), machine,
-                             timeout=timeout, layers=layers, beside=beside)
+                             timeout=timeout, layers=layers, beside=beside, own=own, own_may_fail=True)
     if not graded.results:
         print(graded.unmarked or graded.stopped)  # only instructors see this, and it may quote a hidden check
         raise ClassroomError("this container could not judge one of the answers, which can happen if it is not written "
@@ -89,7 +89,8 @@ def results_json() -> str:
     try:
         layers = safe_layers()
         preview = _grade(handout, beside._replace(files=beside.files[: beside.given]), layers)
-        return gradescope_json(_grade(assignment, beside, layers), preview)
+        result = _grade(assignment, beside, layers, own=path.read_bytes())
+        return gradescope_json(result, preview)
     except ClassroomError as error:
         output = (f"Not graded: {error}. This 0 is not your mark. Please tell your instructor, who can export the "
                   "submissions and use `python -m dslab grade`.")

@@ -110,7 +110,7 @@ def _as_graded(assignment: Assignment, notebook: HandIn) -> Iterator[tuple[Cell 
 
 
 def _with_last_value_judged(check: str) -> str:
-    """Returns a check that raises if its last value is False or a failed result, as it does in the grader."""
+    """Returns a check that raises if its last value is a failure, as it does in the grader, or is no verdict."""
     statements = syntax_tree(check).body
     lines = check.split("\n")
     if not statements or not isinstance(statements[-1], ast.Expr):
@@ -121,8 +121,8 @@ def _with_last_value_judged(check: str) -> str:
         return check
     line = lines[row].encode()  # the column counts bytes
     lines[row] = (line[:column] + b"_last_value = " + line[column:]).decode()
-    lines.append("from dslab.grading.scoring.partial_credit import passing_value as _passing_value")
-    lines.append("_passing_value(_last_value)")
+    lines.append("from dslab.grading.scoring.partial_credit import judge_without_model as _judge_without_model")
+    lines.append("_judge_without_model(_last_value)")
     return "\n".join(lines)
 
 

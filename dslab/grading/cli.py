@@ -205,7 +205,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     notebook = read_instructors(options.assignment)
     assignment = assignment_of(notebook, options.assignment.stem)
     beside = checked_beside(options.assignment, notebook, trusts_list=not options.grade_anyway)
-    own = None if options.grade_anyway else read_bytes(options.assignment)
+    own = read_bytes(options.assignment)
     if not options.grade_anyway and (faults := faults_in_text(assignment, beside)):
         raise OwnAnswersError("\n".join(faults))
     _refuse_unknown_exercises(options, assignment)
@@ -235,7 +235,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
             with progress_bar(len(found)) as bar:
                 graded = grade_class(
                     assignment, found, out, machine,
-                    timeout=options.timeout, layers=layers, beside=beside, own=own, on_finished=bar.update,
+                    timeout=options.timeout, layers=layers, beside=beside, on_finished=bar.update,
+                    own=own, own_may_fail=options.grade_anyway,
                     again=options.again, kept=[result["json"]["name"] for result in kept], reader=reader,
                 )  # fmt: skip
         results = [result | {"json": {**result["json"], **about[result["json"]["name"]]}} for result in graded.results]

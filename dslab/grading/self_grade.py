@@ -25,9 +25,10 @@ from dslab.grading.reading.module_files import modules_of
 from dslab.grading.reading.named_files import named_files
 from dslab.grading.reading.program_answers import Folders, folders_of
 from dslab.grading.reading.required_programs import lacking
-from dslab.grading.reading.support_files import Beside, beside_of
+from dslab.grading.reading.support_files import NOTHING, Beside, beside_of
 from dslab.grading.running import worker
 from dslab.grading.running.merge import merge
+from dslab.grading.running.model_endings import comparing_endings, expected_endings
 from dslab.grading.scoring.newer_python import python_warning
 from dslab.grading.scoring.points import grade_notebook
 from dslab.grading.scoring.shipped_solutions import BUILDS
@@ -229,9 +230,11 @@ class OwnNotebook:
     def score(self, run: Callable[..., worker.Ran], timeout: float = 0, layers: tuple[str, ...] = ()) -> list[Check]:
         """Scores the checks that this machine can judge, with `run` in the place of `run_answers`."""
         cells = [cell for cell in self.assignment.cells if cell.role != "check" or cell.exercise not in self.not_run]
+        assignment = replace(self.assignment, cells=tuple(cells))
+        judged_run = comparing_endings(run, assignment, expected_endings(assignment, NOTHING, model_endings={}))
         try:
-            result = grade_notebook(replace(self.assignment, cells=tuple(cells)), self.notebook, self.path.stem,
-                                    seconds=timeout, layers=layers, run=run, modules=self.modules)["json"]
+            result = grade_notebook(assignment, self.notebook, self.path.stem,
+                                    seconds=timeout, layers=layers, run=judged_run, modules=self.modules)["json"]
         except MachineError as error:
             if real := {cell.exercise for cell in cells if cell.service or cell.program} - self.not_run.keys():
                 self.not_run |= dict.fromkeys(real, f"this machine cannot judge it ({error})")

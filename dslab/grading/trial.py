@@ -6,6 +6,8 @@ import json
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
+from dslab.check.emptiness import END_IN_A_VERDICT
+from dslab.check.exercises.last_value import Ending, EndingKind
 from dslab.common.limits import ANSWER_SECONDS
 from dslab.grading.reading.assignment import assignment_of, missing_assert
 from dslab.grading.reading.hand_in_file import hand_in_of
@@ -14,6 +16,7 @@ from dslab.grading.scoring.always_true import always_true
 from dslab.grading.scoring.own_exercises import PROVED as PROVED
 from dslab.grading.scoring.own_exercises import fingerprints as fingerprints
 from dslab.grading.scoring.own_exercises import unproved as unproved
+from dslab.grading.scoring.unheeded_results import unheeded_results
 from dslab.marks.assignment import Assignment
 
 
@@ -37,10 +40,24 @@ def faults_in_text(assignment: Assignment, beside: Beside) -> list[str]:
     return faults + cannot_be_graded({name: reason for name, reason in reasons.items() if name in marked})
 
 
+def unreadable_endings(assignment: Assignment, model_endings: Mapping[str, Ending]) -> dict[str, str]:
+    """Returns the reason and the way out for each check whose last value `grade` could only compare, by its id."""
+    reasons = {}
+    for check in assignment.checks:
+        ending = model_endings.get(check.id)
+        # An ending without a digest is reported among the checks that test too little, which also stop `grade`.
+        if check.points and ending and ending.kind is EndingKind.UNKNOWN and ending.digest:
+            reasons[check.id] = (
+                f"it ends in a string or another object, which dslab cannot read as a verdict. {END_IN_A_VERDICT}"
+            )
+    return reasons
+
+
 def try_assignment(notebook: dict[str, Any], beside: Beside) -> Trial:
     """Says what can't be graded of an instructor's notebook, and which model answers this machine could not try."""
     assignment = assignment_of(hand_in_of(notebook), "")
     trial = Trial(faults_in_text(assignment, beside), [])
+    trial.faults.extend(cannot_be_graded(unheeded_results(assignment, beside)))
     if not (exercises := unproved(assignment)):
         return trial
     from dslab.grading.reading.required_programs import lacking  # these are slow to load
@@ -70,6 +87,7 @@ def try_assignment(notebook: dict[str, Any], beside: Beside) -> Trial:
     for name, reason in result.get("ungradable", {}).items():
         (trial.faults if points[name] else trial.remarks).extend(cannot_be_graded({name: reason}))
     trial.faults.extend(result.get("empty_tests", []))
+    trial.faults.extend(cannot_be_graded(unreadable_endings(assignment, result.get("endings", {}))))
     if result["why"] and "cannot be graded" not in result["why"]:
         trial.faults.append(f"your model answers lose points in the grader: {result['why']}")
     return trial

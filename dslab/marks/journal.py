@@ -114,7 +114,7 @@ class Journal:
         parts = (self._about, name.encode("utf-8", "backslashreplace"), data)
         return hashlib.sha256(b"".join(hashlib.sha256(part).digest() for part in parts)).hexdigest()
 
-    def own_endings(self, key: str) -> dict[str, str] | None:
+    def own_endings(self, key: str) -> dict[str, Any] | None:
         """Returns what `keep_passed` was told, or None if the instructor's own answers have yet to be tried."""
         try:
             record = json.loads((self.folder / _OWN).read_text(encoding="utf-8"))
@@ -122,7 +122,7 @@ class Journal:
         except (OSError, ValueError, KeyError, TypeError):
             return None
 
-    def keep_passed(self, key: str, endings: dict[str, str]) -> None:
+    def keep_passed(self, key: str, endings: dict[str, Any]) -> None:
         """Remembers that the instructor's own answers got all points, and how their checks ended."""
         self._out.write(f"{FOLDER}/{_OWN}", json.dumps({key: endings}))
 

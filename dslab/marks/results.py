@@ -183,7 +183,7 @@ class Result(TypedDict):
     why: NotRequired[str]       # of the instructor's own answers: why points are missing, or ""
     ungradable: NotRequired[dict[str, str]]  # of the same: by check, why it cannot be graded, and the way out
     empty_tests: NotRequired[list[str]]  # of the same: a sentence for each check that tests less than it seems to
-    endings: NotRequired[dict[str, str]]  # of the same: by check, the kind of its last value
+    endings: NotRequired[dict[str, Any]]  # of the same: by check, how it has ended
     failing_runs: NotRequired[str]  # of a project: JSON that `watch_project` reads from the page
     dossier: NotRequired[Dossier]  # of a project
     machine: NotRequired[bool]  # of a project: its "problem" is this machine's fault

@@ -3,7 +3,6 @@
 import json
 import subprocess
 import sys
-from contextlib import nullcontext
 
 import nbformat
 import pytest
@@ -146,22 +145,27 @@ def test_a_last_value_is_asserted_even_if_it_begins_with_the_packages_name(tmp_p
     assert check.splitlines()[-1].strip().startswith((f"assert {last}", f"assert _is_no_failure({last})"))
 
 
+@pytest.mark.parametrize("last", ["all([1, 0])", "numpy.all([1, 0])", "1 - 3", "numpy.nan"])
+def test_a_last_value_that_is_false_or_below_zero_fails_a_check(tmp_path, last):
+    check = student_notebook(written(tmp_path, f"True\nimport numpy\n{last}")).cells[-1].source
+    with pytest.raises(CheckFailed, match="does not hold"):
+        exec(check, {})
+
+
 @pytest.mark.parametrize(
-    ("last", "passes"),
+    ("last", "outcome"),
     [
-        ("all([1, 0])", False),
-        ("numpy.all([1, 0])", False),
-        ("numpy.all([1, 1])", True),
-        ("numpy.zeros(2)", True),
-        ("[].sort()", True),
-        ("str(False)", True),
-        ("False, False", True),
+        ("numpy.all([1, 1])", "right"),
+        ("[].sort()", "right"),
+        ("numpy.zeros(2)", "not checked here"),
+        ("str(False)", "not checked here"),
+        ("False, False", "not checked here"),
     ],
 )
-def test_only_a_last_value_of_pythons_or_numpys_false_fails_a_check(tmp_path, last, passes):
+def test_a_last_value_that_could_mean_anything_gives_no_verdict(tmp_path, capsys, last, outcome):
     check = student_notebook(written(tmp_path, f"True\nimport numpy\n{last}")).cells[-1].source
-    with nullcontext() if passes else pytest.raises(CheckFailed, match="does not hold"):
-        exec(check, {})
+    exec(check, {})
+    assert capsys.readouterr().out.startswith(f"hello: {outcome}")
 
 
 TIMED = SOURCE.replace("# # Greetings", "# ### Exercise: greet (20 minutes)")

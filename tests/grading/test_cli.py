@@ -50,7 +50,7 @@ def hand_ins(course):
 @pytest.mark.usefixtures("isolation")
 def test_the_results_name_whom_grading_has_not_got_to(course, monkeypatch):
     course.write("anna/01-sums.ipynb", course.right)
-    monkeypatch.setattr("dslab.grading.running.batch._Class.check_own", lambda *_: None)
+    monkeypatch.setattr("dslab.grading.running.batch._Class.check_own", lambda *_: {})
     monkeypatch.setattr("dslab.grading.running.batch._Class.start",
                         lambda self, found, *_: self._unmarked(found.name, "full"))
     assert grade(course.folder / "class", "--assignment", course.assignment_path, "--allow-reduced",

@@ -155,8 +155,8 @@ def test_values_that_are_points_and_others(value, points):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("value", "points"), [(-1, 4), (math.nan, 4), (5, 0), (math.inf, 0)])
+@pytest.mark.parametrize(("value", "points"), [(5, 0), (math.inf, 0)])
 def test_values_that_an_instructor_must_hear_of(value, points):
-    """nbgrader gives all points to the first two, and stops at the others."""
+    """nbgrader stops at a value above the maximum."""
     found, odd = credit(plain_value(value), 4)
     assert found == points and odd

@@ -6,14 +6,11 @@ import sys
 import pytest
 from IPython.core.interactiveshell import InteractiveShell
 
-from dslab.grading import cli as grade
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.running import worker
 from dslab.grading.running.lower_result import CHANGES_ARGUMENT
-from dslab.marks.reports import read_results
-from dslab.release import assignment as release
 from dslab.sandbox import confinement
 from tests.grading.assignments.sheet import answer, cell, check
 
@@ -115,39 +112,6 @@ def test_an_answer_may_use_a_name_from_a_cell_with_a_magic(own, code):
 def test_a_failed_result_in_the_last_line_earns_nothing(test):
     assert graded(ADDS_ONE, test, ADDS_ONE)["points"] == 10
     assert graded(ADDS_ONE, test, "def f(n):\n    return 1")["points"] == 0
-
-
-@pytest.mark.slow
-@in_the_grader
-@pytest.mark.parametrize(
-    ("last_line", "is_refused"),
-    [("[f(3) == 4]", True), ("'ok' if f(3) == 4 else 'wrong'", True), ("'Success!'", False), ("print('ok')", False)],
-)
-def test_release_refuses_a_last_value_that_could_mean_anything(tmp_path, capsys, last_line, is_refused):
-    path = tmp_path / "lab.ipynb"
-    path.write_text(json.dumps(sheet(ADDS_ONE, f"assert f(0) == 1\n{last_line}")))
-    assert release.main([str(path), "--out", str(tmp_path / "out")]) == int(is_refused)
-    assert ("cannot read as a verdict" in capsys.readouterr().err) == is_refused
-
-
-@pytest.mark.slow
-@in_the_grader
-@pytest.mark.parametrize(
-    ("test", "wrong"),
-    [
-        ("def judge(value):\n    return None if value == 4 else 'wrong'\njudge(f(3))", "1"),
-        ("f(3) and f(3) == 4", "[]"),
-        ("f(3) and f(3) == 4", "None"),
-    ],
-)
-def test_an_answer_fails_if_the_check_ends_otherwise_than_for_the_model_answer(tmp_path, test, wrong):
-    (tmp_path / "in").mkdir()
-    (tmp_path / "lab.ipynb").write_text(json.dumps(sheet(ADDS_ONE, test)))
-    arguments = [str(tmp_path / "in"), "--assignment", str(tmp_path / "lab.ipynb"), "--out", str(tmp_path / "out")]
-    for name, code in (("anna", ADDS_ONE), ("ben", f"def f(n):\n    return {wrong}")):  # Ben comes in a later run
-        (tmp_path / "in" / f"{name}.ipynb").write_text(json.dumps(sheet(code, test)))
-        assert grade.main([*arguments, "--workers", "1"]) == 0
-    assert [hand_in["points"] for hand_in in read_results(tmp_path / "out")[1]] == [10, 0]
 
 
 KEEPS_LIST = (

@@ -14,6 +14,7 @@ from ..invariants import title_of
 from .answers import Broken, find, not_answered, start_of
 from .fault_model import allowed_faults, first_breach
 from .feedback import CheckFailed, schedule_lines, sentence, wrong_answer
+from .last_value import JudgeMessage
 
 ENDS_MS = 2_000  # a run goes on for this long after the last action, so that its consequences show
 NOT_COUNTED = ("this check counts your actions only once your schedule passes the check above. Read that check's "
@@ -122,7 +123,8 @@ def _against_par(case: Case, actions: list[Action], mine: Broken, par: int | Non
         raise wrong_answer(name, f"your {what}, but this check allows at most {par}.",
                            *schedule_lines(case._replace(schedule=actions)),
                            question="Which of these actions can you remove, or combine into a single action?")
-    return f"{name}: right. Your {what}. {how if par is None else f'This check allows at most {par}.'}"
+    remark = how if par is None else f"This check allows at most {par}."
+    return JudgeMessage(f"{name}: right. Your {what}. {remark}")
 
 
 def _length(actions: list[Action]) -> tuple[str, str]:

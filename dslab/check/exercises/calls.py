@@ -25,6 +25,7 @@ from dslab.sim.watchdog import HandlerTimeout, watched
 from .attribute_advice import with_advice
 from .feedback import PACKAGE, AnswerLine, CheckFailed, folded, line_name, sentence, wrong_answer
 from .importer import importer
+from .last_value import JudgeMessage
 from .pointer import AnotherCallError, Trial
 from .printed import held_back
 from .stubs import not_answered, stub_used
@@ -137,9 +138,9 @@ def judge_calls(
                 failed = wrong_call(name, answer, case, found)
                 failed.trial = Trial(answer, [case, *cases], is_right)
                 raise failed
-    return folded(
-        *f"{name}: right. {right or 'Your function returned the correct result for every call.'}".splitlines()
-    )
+    summary = right or "Your function returned the correct result for every call."
+    lines = f"{name}: right. {summary}".splitlines()
+    return JudgeMessage(folded(*lines))
 
 
 def try_calls(name: str, answer: Callable[..., Any], situations: Iterable[tuple[Any, ...]],

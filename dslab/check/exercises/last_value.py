@@ -2,9 +2,37 @@
 
 from __future__ import annotations
 
+import hashlib
+import re
 import sys
+from enum import StrEnum
 from numbers import Real
-from typing import Any
+from typing import Any, NamedTuple
+
+NO_VERDICT = "it does not end in a verdict. Only a comparison with the model answer can show whether it has passed."
+_ABRIDGED = re.compile(r"<.*>|\.\.\.", re.DOTALL)  # how a `repr` shows that it leaves something out
+
+
+class JudgeMessage(str):
+    """What a judge says of a right answer. A check may end in it, whereas any other string could mean anything."""
+
+    __slots__ = ()
+
+
+class EndingKind(StrEnum):
+    """What the last line of a check can give."""
+
+    NOTHING = "nothing"
+    VERDICT = "verdict"
+    NUMBER = "number"
+    UNKNOWN = "unknown"
+
+
+class Ending(NamedTuple):
+    """How a check has ended. Equal digests mean equal endings, and the digest is "" if that cannot be told."""
+
+    kind: EndingKind
+    digest: str
 
 
 def _is_a(value: object, module: str, name: str) -> bool:
@@ -14,6 +42,8 @@ def _is_a(value: object, module: str, name: str) -> bool:
 
 def verdict_of(value: Any) -> bool | None:
     """Return whether a value says that the answer has passed, or None if it is no kind of verdict."""
+    if isinstance(value, JudgeMessage):
+        return True
     if _is_a(value, "unittest", "TestProgram"):
         value = value.result
     if _is_a(value, "unittest", "TestResult"):
@@ -29,18 +59,36 @@ def verdict_of(value: Any) -> bool | None:
     return None
 
 
+def is_below_zero(value: object) -> bool:
+    """Tell whether a value is a negative number or NaN, neither of which earns points."""
+    return isinstance(value, Real) and not float(value) >= 0
+
+
 def is_no_failure(value: object) -> bool:
     """Tell whether a check that ends in this value may pass."""
-    return verdict_of(value) is not False
+    return verdict_of(value) is not False and not is_below_zero(value)
 
 
-def is_understood(value: object) -> bool:
-    """Tell whether a value is nothing, a number of points or a verdict."""
-    return value is None or isinstance(value, Real) or verdict_of(value) is not None
-
-
-def ending_of(value: object) -> str:
-    """Return "nothing", "points" for a number or a verdict, or "other"."""
+def kind_of(value: object) -> EndingKind:
+    """Return what a check says by ending in this value."""
     if value is None:
-        return "nothing"
-    return "points" if is_understood(value) else "other"
+        return EndingKind.NOTHING
+    if verdict_of(value) is not None:
+        return EndingKind.VERDICT
+    if isinstance(value, Real):
+        return EndingKind.NUMBER
+    return EndingKind.UNKNOWN
+
+
+def ending_of(value: object) -> Ending:
+    """Describe a last value, so that it can be compared with the one that the model answer gives."""
+    kind = kind_of(value)
+    text = "passed" if kind is EndingKind.VERDICT else repr(value)
+    if not isinstance(value, str) and _ABRIDGED.search(text):
+        return Ending(kind, "")
+    return Ending(kind, digest_of(text))
+
+
+def digest_of(text: str) -> str:
+    """Return a fingerprint of a text, which may be long or may show a hidden case."""
+    return hashlib.sha256(text.encode("utf-8", "backslashreplace")).hexdigest()

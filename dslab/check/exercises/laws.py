@@ -21,6 +21,7 @@ from ..explorer.frozen import copied, freeze
 from ..shrink import without_single_items
 from .answers import not_answered
 from .feedback import folded, stopped_answer, wrong_answer
+from .last_value import JudgeMessage
 
 REPLICAS = ("n1", "n2", "n3")
 DEPTH = 3                    # steps of the executions that are all tried
@@ -258,9 +259,10 @@ def judge_laws(name: str, answer: Callable[..., Any], payload: Callable[[Any], A
         raise wrong_answer(name, "no operation changed the value that a reader sees, so the laws could not be tested.",
                            question="Does each operation return a changed state, and does `value` depend on it?")
     if found is None:
-        return folded(f"{name}: right. Your merge was idempotent, commutative and associative. It was also monotone, "
+        text = folded(f"{name}: right. Your merge was idempotent, commutative and associative. It was also monotone, "
                       "which means that merging in an old state never undid a later operation. We tested all runs of "
                       f"{DEPTH} steps on three replicas, and {RANDOM} longer runs.")
+        return JudgeMessage(text)
     raise wrong_answer(name, *found.text.splitlines(), question=QUESTIONS[found.law])
 
 

@@ -16,6 +16,7 @@ from ..emptiness import note_case, note_empty
 from .answers import not_answered, stub_used
 from .feedback import CheckFailed, folded, sentence, without_place, wrong_answer
 from .generated import try_generated
+from .last_value import JudgeMessage
 from .printed import captured, held_back
 from .retry import Attempt, Retry, can_be_shown
 
@@ -101,7 +102,7 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
             try_generated(name, answer, specification, [case.seed for case in cases])
         except NotImplementedError as error:
             return not_answered(name, minutes, stub_used(error, answer))
-    return folded(f"{name}: right. {exercise.RIGHT}")
+    return JudgeMessage(folded(f"{name}: right. {exercise.RIGHT}"))
 
 
 def _attempt(name: str, answer: Any, exercise: Exercise, case: Case) -> Attempt:

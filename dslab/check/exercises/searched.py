@@ -13,6 +13,7 @@ from dslab.sim.debuggers import no_breakpoints
 
 from .answers import not_answered
 from .feedback import CheckFailed, folded, student_line, wrong_answer
+from .last_value import JudgeMessage
 from .printed import Printed, held_back
 from .retry import Attempt, Retry
 from .search_results import failure_of
@@ -76,7 +77,8 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
         if failed:
             raise failed
     summary = found.text if hasattr(found, "broken") else repr(found).partition("\n")[0]
-    return with_silence(name, folded(f"{name}: right. {summary}"), replies, found)
+    verdict = folded(f"{name}: right. {summary}")
+    return JudgeMessage(with_silence(name, verdict, replies, found))
 
 
 def _failure(name: str, found: Any) -> CheckFailed | None:

@@ -10,6 +10,7 @@ from dslab.sim.threads import STEP_MS
 from ..explorer.threads import Orders, explore_threads
 from .answers import not_answered
 from .feedback import CheckFailed, folded, sentence, wrong_answer
+from .last_value import JudgeMessage
 
 STATES, DEPTH = 3_000, 100      # of one search; a variable that grows uses them up in about two seconds
 QUESTIONS = {
@@ -58,7 +59,8 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
                 raise _failure(name, story, found, {**QUESTIONS, **questions})
     except NodeError as error:
         raise wrong_answer(name, sentence(error)) from None
-    return folded(f"{name}: right. {right or 'The search tried every order of the steps and found no failure.'}")
+    summary = right or "The search tried every order of the steps and found no failure."
+    return JudgeMessage(folded(f"{name}: right. {summary}"))
 
 
 def _failure(name: str, story: str, found: Orders, questions: Mapping[str, str]) -> CheckFailed:

@@ -1,13 +1,8 @@
-"""Takes back a pass that does not bear comparison with another run.
-
-That run is the model answer's, or a second one for an answer that changes its arguments; see
-student_process/changed_arguments.py.
-"""
+"""Takes back a pass that a second run does not repeat. See student_process/changed_arguments.py for that run."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
 from typing import Any
 
 from dslab.grading.running.outcome import Outcome, Ran
@@ -17,24 +12,13 @@ from dslab.marks.assignment import Assignment
 CHANGES_ARGUMENT = (
     "the answer changes an argument that the check passed to it, so the check fails. Change a copy instead"
 )
-OTHER_ENDING = "the check's last line does not give the result that it gives for a right answer"
-
-
-def with_model_endings(ran: Ran, endings: Mapping[str, str]) -> Ran:
-    """Return the run, in which a check fails if it ends in a complaint or in None, and the model answer's does not."""
-    for check, expected in endings.items():
-        note = ran.feedback.get(check, {})
-        is_alike = note.get("ending") in (expected, "points")
-        if _has_passed(note) and expected in ("nothing", "points") and not is_alike:
-            ran = _with_failure(ran, check, OTHER_ENDING)
-    return ran
 
 
 def changing_exercises(assignment: Assignment, ran: Ran) -> set[str]:
     """Return the exercises whose answer has changed an argument, and has passed a check."""
     notes = [(check.exercise, ran.feedback.get(check.id, {})) for check in assignment.checks]
     changing = {exercise for exercise, note in notes if note.get("changes_argument")}
-    passing = {exercise for exercise, note in notes if _has_passed(note)}
+    passing = {exercise for exercise, note in notes if has_passed(note)}
     return changing & passing
 
 
@@ -44,25 +28,31 @@ def lower_result(first: Ran, second: Ran) -> Ran:
     for check, again in second.feedback.items():
         note = first.feedback.get(check, {})
         is_undecided = any(again.get(key) for key in ("gone", "ungradable", "not_checked"))
-        if not _has_passed(note) or is_undecided:
+        if not has_passed(note) or is_undecided:
             continue
         has_complained = bool(second.outcomes.get(check, Outcome("passed")).stderr)
-        if "error" in again or (has_complained and not first.outcomes[check].stderr):
-            lower = _with_failure(lower, check, CHANGES_ARGUMENT)
+        if "error" in again or (has_complained and not first.outcomes[check].stderr) or _ends_otherwise(note, again):
+            lower = with_failure(lower, check, CHANGES_ARGUMENT)
         elif _points(again) < _points(note):
             with_fewer_points = note | {"value": again["value"]}
             lower = lower._replace(feedback={**lower.feedback, check: with_fewer_points})
     return lower
 
 
-def _with_failure(ran: Ran, check: str, why: str) -> Ran:
+def _ends_otherwise(note: dict[str, Any], again: dict[str, Any]) -> bool:
+    """Tell whether the last value has changed between the runs, unless it has become a number of points."""
+    return again.get("ending") != note.get("ending") and "value" not in again
+
+
+def with_failure(ran: Ran, check: str, why: str) -> Ran:
     """Return the run as if an assertion of this check had failed."""
     outcome = Outcome("error", "AssertionError", why)
     note = ran.feedback[check] | {"checked": False, "error": "AssertionError", "said": why}
     return ran._replace(outcomes={**ran.outcomes, check: outcome}, feedback={**ran.feedback, check: note})
 
 
-def _has_passed(note: dict[str, Any]) -> bool:
+def has_passed(note: dict[str, Any]) -> bool:
+    """Tell whether a check has run to its end without a failure."""
     return bool(note.get("checked")) and "error" not in note
 
 

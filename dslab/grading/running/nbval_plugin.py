@@ -270,7 +270,8 @@ def _outcome(item: Any, report: pytest.TestReport, call: pytest.CallInfo[None]) 
         return Outcome("not run")
     if report.passed:
         written = [output.text for output in item.test_outputs or () if output.get("name") == "stderr"]
-        return Outcome("passed", stderr="".join(written))
+        printed = [output.text for output in item.test_outputs or () if output.get("name") == "stdout"]
+        return Outcome("passed", stderr="".join(written), stdout="".join(printed))
     error = call.excinfo.value if call.excinfo else None
     if isinstance(error, KernelDiedError):
         return Outcome("crashed")

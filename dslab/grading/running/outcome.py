@@ -18,7 +18,8 @@ class NbvalError(Exception):
 class Outcome:
     """What became of one cell: "passed", "error", "timeout", "crashed" or "not run".
 
-    `stderr` is what a cell that has passed wrote there. `traceback` may quote hidden checks: no report has it.
+    `stderr` and `stdout` are what a cell that has passed wrote there. `stdout` and `traceback` may quote hidden checks:
+    no report has them.
     """
 
     what: str
@@ -26,6 +27,7 @@ class Outcome:
     evalue: str = ""
     stderr: str = ""
     traceback: str = field(default="", compare=False, repr=False)
+    stdout: str = field(default="", compare=False, repr=False)
 
 
 class Ran(NamedTuple):

@@ -9,7 +9,7 @@ from dslab.check.exercises.modules import NO_MODULES, Modules
 from dslab.grading.reading.hand_in_file import HandInError, notebook_of
 from dslab.grading.reading.program_answers import Folders
 from dslab.grading.reading.support_files import NOTHING, Beside
-from dslab.grading.running.lower_result import with_model_endings
+from dslab.grading.running.model_endings import Endings, comparing_endings, model_endings_in
 from dslab.grading.running.outcome import NbvalError, Ran
 from dslab.grading.running.runner import close, is_placed, place, run_answers
 from dslab.grading.scoring import points
@@ -32,7 +32,7 @@ class Task(NamedTuple):
         own: it is the instructor's, with the answers that must get all points.
         folders: of programs, which its answers name.
         modules: that its answers import.
-        endings: by check, the kind of its last value with the instructor's answers, if they were tried.
+        endings: how the checks end with the instructor's answers, as far as that is known.
     """
 
     assignment: Assignment
@@ -44,7 +44,7 @@ class Task(NamedTuple):
     own: bool = False
     folders: Folders | None = None
     modules: Modules = NO_MODULES
-    endings: dict[str, str] | None = None
+    endings: Endings | None = None
 
 
 def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFailure | None:
@@ -69,14 +69,14 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
     ran: list[Ran] = []
 
     def run(*arguments: Any, **named: Any) -> Ran:
-        outcome = run_answers(*arguments, **named, folders=task.folders)
-        ran.append(with_model_endings(outcome, task.endings or {}))
+        ran.append(run_answers(*arguments, **named, folders=task.folders))
         return ran[-1]
 
     runnable = replace(task.assignment, cells=tuple(cell for cell in task.assignment.cells if not cell.skipped))
+    judged_run = run if task.own else comparing_endings(run, runnable, task.endings or {})
     try:
         result = points.grade_notebook(
-            runnable, hand_in, task.name, seconds=task.timeout, layers=task.layers, run=run,
+            runnable, hand_in, task.name, seconds=task.timeout, layers=task.layers, run=judged_run,
             folders=task.folders, modules=task.modules,
         )
     except MachineError as error:
@@ -90,7 +90,7 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
         result["ungradable"] = ungradable_checks(runnable, ran)
         notes = {check.id: ran[0].feedback.get(check.id, {}) for check in runnable.checks if ran and check.points}
         result["empty_tests"] = empty_tests(runnable, notes, may_be_silent=shipped_checks(runnable))
-        result["endings"] = {check: note.get("ending", "") for check, note in notes.items()}
+        result["endings"] = model_endings_in(runnable, ran[0]) if ran else {}
     return result
 
 

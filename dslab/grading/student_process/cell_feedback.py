@@ -28,14 +28,12 @@ class Feedback:
         self.refused: set[str] = set()
         self.solutions: set[str] = set()  # ready solutions that this cell has reached
         self.changes_argument = False
-        self.ending = ""  # the kind of a check's last value
 
     def begin_cell(self) -> None:
         """Forgets what the previous cell has noted."""
         self.solutions.clear()
         self.ungradable = ""
         self.changes_argument = False
-        self.ending = ""
 
     def end_check(self, value: Value) -> None:
         """Notes that a check has run to its end, with the value of its last line.
@@ -54,8 +52,6 @@ class Feedback:
         line |= {} if self.value is None else {"value": self.value}
         if self.changes_argument:
             line["changes_argument"] = True
-        if self.ending:
-            line["ending"] = self.ending
         if given_advice:
             line["advice"] = given_advice[0]
             given_advice.clear()

@@ -20,7 +20,7 @@ from dslab.grading.reading.program_answers import names_program
 from dslab.grading.reading.support_files import Beside, write_beside
 from dslab.grading.running.merge import asked_names
 from dslab.grading.running.outcome import Outcome, Ran
-from dslab.grading.scoring.partial_credit import passing_value
+from dslab.grading.scoring.partial_credit import judge_without_model
 from dslab.grading.scoring.shipped_solutions import OFFERED, watched_in
 from dslab.grading.student_process.answer_server import Student
 from dslab.marks.assignment import Assignment, Cell
@@ -114,7 +114,7 @@ def _run_cell(student: Student, cell: Cell, text: str, asked: set[str]) -> dict[
             if isfunction(names.get(name)) and names[name].__module__.startswith("dslab."):
                 names[name] = eval(f"lambda *arguments, **named: {name}(*arguments, **named)", student.names)
         try:
-            value = passing_value(_last_value(without_magics(text), names))
+            value = judge_without_model(_last_value(without_magics(text), names))
         except NotCheckedHere as error:
             return {"error": type(error).__name__, "not_checked": str(error)}
         except BaseException as error:

@@ -6,15 +6,17 @@ import linecache
 import traceback
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 
 from IPython.core.getipython import get_ipython
 
+from dslab.check.emptiness import note_ending
 from dslab.check.exercises.attribute_advice import attribute_advice
 from dslab.check.exercises.feedback import CheckFailed, student_line, wrong_answer
-from dslab.check.exercises.last_value import is_no_failure
+from dslab.check.exercises.last_value import NO_VERDICT, EndingKind, is_no_failure, kind_of
 from dslab.check.exercises.search_results import failure_of
 from dslab.check.exercises.silence import with_silence
-from dslab.check.exercises.stubs import not_answered, stub_digest
+from dslab.check.exercises.stubs import not_answered, not_checked_here, stub_digest
 from dslab.check.grading_mode import is_in_grader
 from dslab.check.liveness.expected_replies import in_check
 from dslab.check.random_search.tested import tested_in
@@ -43,7 +45,7 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[Callab
     try:
         with in_check() as replies, held_outcomes() as outcomes:
             try:
-                yield is_no_failure
+                yield partial(_may_end_in, name)
             except Exception as error:
                 if _is_untouched(name, stub):  # a stub such as `rounds = None` fails in any way
                     raise NotImplementedError from None
@@ -61,6 +63,15 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[Callab
     undecided = [text for text in outcomes if not text.startswith(f"{name}: right")]
     passed = outcomes[0] if outcomes else f"{name}: right. Every test in this check passed."
     show_outcome(name, undecided[0] if undecided else with_silence(name, passed, replies))
+
+
+def _may_end_in(name: str, value: object) -> bool:
+    """Tell whether a last value is no failure. If it is no verdict either, the check shows that it has none."""
+    if is_in_grader():
+        note_ending(value)
+    elif kind_of(value) is EndingKind.UNKNOWN:
+        show_outcome(name, not_checked_here(name, NO_VERDICT))
+    return is_no_failure(value)
 
 
 def _is_untouched(name: str, stub: str) -> bool:
