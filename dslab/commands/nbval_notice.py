@@ -2,23 +2,29 @@
 
 Every pytest beside the package loads it, so it changes no exit status. It is installed as a copy outside the package,
 and imports nothing from it, because a student's folder may hold an older one.
+
+It also fails a cell as soon as the kernel has died, whereas nbval would wait for half an hour first.
 """
 
 from __future__ import annotations
 
 import logging
+import math
 import shlex
 import subprocess
 import sys
-from collections.abc import Generator
+import time
+from collections.abc import Callable, Generator
 from pathlib import Path
 from pprint import pformat
+from queue import Empty
 from typing import Any
 
 import pytest
 
 GRADER = "dslab.grading.by_nbval"
 MOST_NAMED = 8
+STEP_SECONDS = 0.5  # between two looks at whether the kernel is alive
 
 
 def _is_nbval(config: pytest.Config) -> bool:
@@ -35,8 +41,28 @@ def _format_if_logged(message: object) -> str:
     return pformat(message) if logging.getLogger("nbval").isEnabledFor(logging.DEBUG) else ""
 
 
+def _wait_while_alive(get_message: Callable[..., Any], kernel: Any, stream: str, timeout: float | None) -> Any:
+    """Returns the kernel's next message.
+
+    Raises:
+        Empty: the timeout has expired, as in nbval's own `get_message`.
+        RuntimeError: the kernel has died.
+    """
+    deadline = math.inf if timeout is None else time.monotonic() + timeout
+    while True:
+        remaining = max(0.0, deadline - time.monotonic())
+        try:
+            return get_message(kernel, stream, min(STEP_SECONDS, remaining))
+        except Empty:
+            if not kernel.is_alive():
+                raise RuntimeError("The kernel died while this cell was running. Look for code that ends the process, "
+                                   "such as os._exit(), or that uses up the memory.") from None
+            if remaining <= STEP_SECONDS:
+                raise
+
+
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """Has nbval keep the kernel's replies. It also stops formatting them for a log that is off, which is slow."""
+    """Has nbval keep the kernel's replies and notice its death, and spares it formatting them for a log that is off."""
     if _is_nbval(session.config):
         import nbval.kernel
 
@@ -44,7 +70,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         get_message = nbval.kernel.RunningKernel.get_message
 
         def keep_reply(kernel: Any, stream: str, timeout: float | None = None) -> Any:
-            message = get_message(kernel, stream, timeout)
+            message = _wait_while_alive(get_message, kernel, stream, timeout)
             if stream == "shell":
                 kernel.dslab_reply = message["content"]
             return message

@@ -6,6 +6,8 @@ import sys
 import nbformat
 import pytest
 
+from tests.places import ROOT
+
 pytestmark = pytest.mark.slow
 
 CHECK = {"dslab": {"role": "check", "exercise": "votes"}}
@@ -40,6 +42,24 @@ def test_a_check_that_fails_is_never_skipped(tmp_path):
     write(tmp_path / "mine.ipynb", f"{UNANSWERED}; assert False", RIGHT)
     status, said = nbval(tmp_path, "--nbval-lax")
     assert status == 1 and "1 failed, 1 passed in" in said, said
+
+
+@pytest.mark.timeout(300)  # nbval alone would wait for 2,000 seconds
+@pytest.mark.parametrize("options", ["--nbval-lax", "--nbval-lax -p dslab.grading.by_nbval"])
+def test_an_answer_that_ends_the_kernel_fails_at_once(tmp_path, options):
+    notebook = nbformat.read(ROOT / "notebooks/00-start-here.ipynb", as_version=4)
+    (answer,) = (cell for cell in notebook.cells if cell.id == "start-echo-exercise")
+    marker = answer.source.partition("\n")[0]
+    answer.source = f"{marker}\nimport os\ndef echo_back(command):\n    os._exit(1)\n"
+    nbformat.write(notebook, tmp_path / "mine.ipynb")
+    status, said = nbval(tmp_path, *options.split())
+    assert status == 1 and "The kernel died while this cell was running" in said, said
+
+
+def test_a_slow_cell_is_awaited_until_nbvals_own_timeout(tmp_path):
+    write(tmp_path / "mine.ipynb", "while True:\n    pass")
+    status, said = nbval(tmp_path, "--nbval-lax", "--nbval-cell-timeout=1.2")
+    assert status == 1 and "Timeout of 1.2 seconds exceeded" in said, said
 
 
 @pytest.mark.parametrize("level", ["INFO", "DEBUG"])
