@@ -148,6 +148,15 @@ def test_the_hosted_workflow_has_a_job_for_each_stage_of_a_scheduled_full_run(ci
     assert (sorted(full), default) == (sorted(results_of(ci("full"))), [""])
 
 
+def test_the_workflow_uses_no_action_that_is_built_for_node_20():
+    """GitHub has removed that runtime."""
+    first_for_node_24 = {"actions/checkout": 5, "actions/setup-python": 6, "mamba-org/setup-micromamba": 3}
+    actions = re.findall(r"uses: ([\w/-]+)@v(\d+)", (ROOT / WORKFLOW).read_text("utf-8"))
+    assert actions
+    for action, version in actions:
+        assert int(version) >= first_for_node_24[action], action
+
+
 @pytest.mark.parametrize(("cores", "gigabytes", "workers"), [(1, 8, 1), (6, 8, 6), (64, 64, 8), (64, 1, 2), (4, 0, 1)])
 def test_the_quick_run_uses_the_cores_that_the_memory_allows(monkeypatch, cores, gigabytes, workers):
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(cores)), raising=False)

@@ -42,7 +42,7 @@ jobs:
       # dslab/docs/preparing-a-grading-machine.md explains this setting and the container's options.
       - name: Allow the grader's sandbox
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: ${{ runner.temp }}/micromamba
           init-shell: none
