@@ -206,7 +206,7 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
     assert names == wheel_of(tmp_path / "unpacked") and "leak" not in names and "source" not in names
     assert "dslab/notebooks/a.log" in names and "share/jupyter/labextensions/a.js" in names
     assert "share/jupyter/labextensions/a.js" in wheel_of(root, "editable")
-    assert "etc/jupyter/jupyter_server_config.d/dslab.json" in wheel_of(root, "editable")  # as Binder installs it
+    assert "server_config.d/dslab.commands.manual_server.json" in wheel_of(root, "editable")  # as Binder installs it
 
 
 @pytest.mark.landing
