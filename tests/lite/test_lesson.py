@@ -42,6 +42,11 @@ WRITE = """(text) => {
 }"""
 HOLD = """(path) => new Promise((held) => navigator.locks.request(`dslab file ${path}`,
   () => new Promise((release) => { window.release = release; held(); })))"""
+TYPE = "(text) => window.jupyterapp.shell.currentWidget.context.model.sharedModel.cells[0].setSource(text)"
+UNTIL_A_SAVE_WAITS = """async () => {
+  const isOurs = ({ name }) => name.startsWith("dslab file");
+  while (!(await navigator.locks.query()).pending.some(isOurs)) await new Promise(requestAnimationFrame);
+}"""
 STORED = """async (path) => {
   await window.saved;
   return JSON.stringify((await window.jupyterapp.serviceManager.contents.get(path, { content: true })).content);
@@ -157,6 +162,26 @@ def test_a_phone_has_the_full_width_and_two_tabs_lose_no_work(playwright, publis
         first.evaluate("() => jupyterapp.serviceManager.contents.save('raft.py', { format: 'text', content: '#' })")
         for path in (FIRST, "raft.py"):
             two_tabs_write(first, second, path)
+
+
+def test_a_slow_save_does_not_postpone_the_next(playwright, publish, tmp_path):
+    """After a save of an hour, JupyterLab's own autosave waits for ten hours."""
+    with served(publish(tmp_path / "course")) as server, opened(playwright, tmp_path / "profile") as page:
+        server.held = "pyodide.asm.wasm"    # saving needs no Python
+        page.clock.install()
+        page.goto(f"{server.url}lab/")
+        page.wait_for_selector(".dslab-starting")
+        page.evaluate(HOLD, FIRST)
+        page.evaluate(TYPE, "# saved slowly")
+        page.evaluate(UNTIL_A_SAVE_WAITS)
+        page.clock.fast_forward("01:00:00")
+        page.evaluate("() => window.release()")
+        page.wait_for_function(IS_SAVED)
+        page.evaluate(HOLD, FIRST)          # which is granted once the saves that were waiting have ended
+        page.evaluate("() => window.release()")
+        page.evaluate(TYPE, "# typed afterwards")
+        page.wait_for_function(IS_SAVED)
+        assert "# typed afterwards" in page.evaluate(STORED, FIRST)
 
 
 def test_a_link_to_a_part_opens_a_readable_notebook_on_a_phone(playwright, publish, tmp_path):

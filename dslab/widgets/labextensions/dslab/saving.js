@@ -1,9 +1,11 @@
-// A tab is closed without a thought, so a notebook is saved after each check, and under `dslab lab` a few seconds after typing.
+// A tab is closed without a thought, so a notebook is saved after each check. Under `dslab lab` and on the browser site, it is
+// also saved a few seconds after typing.
 //
 // If the file has changed on disk, JupyterLab's save opens a dialog, in which the next Enter of somebody who is typing chooses
 // "Overwrite". Every save therefore shows a notice instead, and only the notice's button opens that dialog.
 import { isCheck, sourceOf } from "./exercises.js";
 
+export const CHOOSE = "Choose which version to keep";
 const SAVE_EVERY_MS = 5000;
 const SETTINGS = "@jupyterlab/docmanager-extension:plugin",
   USUAL_INTERVAL_S = 120;
@@ -66,22 +68,32 @@ function keepLateEdits(context) {
   });
 }
 
-/** Saves one file on a server. Its saves take turns, since each would look like a change on disk to another. */
+/**
+ * Saves one file on a server. Its saves take turns, since each would look like a change on disk to another.
+ *
+ * It remembers for itself which version this tab last loaded or saved. JupyterLab's record, `contentsModel`, is no
+ * guide, because renaming or moving the file replaces that record with a description of whatever is on disk.
+ */
 class Saver {
   /**
    * @param {any} context
    * @param {any} app
-   * @param {any} Notification
+   * @param {any} apputils
    */
-  constructor(context, app, Notification) {
+  constructor(context, app, apputils) {
     this.context = context;
     this.app = app;
-    this.Notification = Notification;
+    this.apputils = apputils;
     /** @type {Promise<unknown>} */
     this.turn = Promise.resolve();
-    this.saveNow = context.save.bind(context);
+    this.version = context.contentsModel;
+    this.saveNow = this.notingVersion(context.save.bind(context));
     context.save = () => this.inTurn(() => this.saveUnlessChanged());
-    for (const signal of [context.fileChanged, context.disposed]) signal.connect(() => this.dismissNotice());
+    context.revert = this.notingVersion(context.revert.bind(context)); // takes no turn, since a save's dialog calls it
+    const restore = context.restoreCheckpoint.bind(context);
+    context.restoreCheckpoint = (/** @type {string} */ id) => this.inTurn(() => this.restoreUnlessChanged(restore, id));
+    context.pathChanged.connect(() => this.notice && this.showNotice());
+    context.disposed.connect(() => this.dismissNotice());
   }
 
   /** @param {() => Promise<unknown>} action */
@@ -90,25 +102,63 @@ class Saver {
     return this.turn;
   }
 
+  /**
+   * Wraps an action after which the tab and the file agree, so that the file's version becomes the tab's.
+   * @param {() => Promise<void>} action
+   */
+  notingVersion(action) {
+    return async () => {
+      await action();
+      this.version = this.context.contentsModel;
+      this.dismissNotice();
+    };
+  }
+
   async hasChangedOnDisk() {
-    const { path, contentsModel: seen } = this.context;
-    const found = await this.app.serviceManager.contents.get(path, { content: false, hash: true }).catch((error) => {
+    const { context, version } = this;
+    const { contents } = this.app.serviceManager;
+    const found = await contents.get(context.path, { content: false, hash: true }).catch((error) => {
       if (error.response?.status !== 404) throw error;
-      return seen;
+      return version;
     });
-    return found.hash && seen.hash ? found.hash !== seen.hash : found.last_modified !== seen.last_modified;
+    return found.hash && version.hash ? found.hash !== version.hash : found.last_modified !== version.last_modified;
+  }
+
+  /** Rejects unless the file is known to be this tab's version. A collaborative document has only one version. */
+  async requireUnchanged() {
+    const { context } = this;
+    if (context.model.collaborative) return;
+    const hasChanged = await this.hasChangedOnDisk().catch((error) => {
+      this.apputils.showErrorMessage(`File Save Error for ${context.contentsModel.name}`, error);
+      throw error;
+    });
+    if (!hasChanged) return;
+    this.showNotice();
+    // JupyterLab opens no dialog for an error of this name.
+    throw Object.assign(new Error(`${context.path} has changed on disk`), {
+      name: "ModalCancelError",
+      hasChangedOnDisk: true,
+    });
   }
 
   /** Serves every caller of the context's `save`, including JupyterLab's own autosave. */
   async saveUnlessChanged() {
-    const isShared = this.context.model.collaborative;
-    // If the server does not answer, the save itself reports that.
-    const hasChanged = !isShared && (await this.hasChangedOnDisk().catch(() => false));
-    if (!hasChanged) return this.saveNow();
-    this.showNotice();
-    const refusal = new Error(`${this.context.path} has changed on disk`);
-    refusal.name = "ModalCancelError"; // JupyterLab opens no dialog for an error of this name
-    throw refusal;
+    await this.requireUnchanged();
+    await this.saveNow();
+  }
+
+  /**
+   * Serves *Revert to Checkpoint*, which overwrites the file although its question does not mention a newer version.
+   * @param {(id: string) => Promise<void>} restore
+   * @param {string} id
+   */
+  async restoreUnlessChanged(restore, id) {
+    await this.requireUnchanged().catch((error) => {
+      const advice = `${error.message}, and reverting would overwrite that version. First press “${CHOOSE}” in the notice.`;
+      if (error.hasChangedOnDisk) this.apputils.showErrorMessage("Nothing was reverted", advice);
+      throw error;
+    });
+    await restore(id);
   }
 
   /** Saves without a question. JupyterLab reports a save that fails, and server_line.js a server that does not answer. */
@@ -122,39 +172,70 @@ class Saver {
     }).catch(() => {});
   }
 
+  /** Opens JupyterLab's dialog. Once it has lost the file's hash, it asks only if the times differ by its margin. */
+  async askWhichToKeep() {
+    const { context } = this;
+    const margin = context.lastModifiedCheckMargin;
+    context.lastModifiedCheckMargin = -Infinity;
+    try {
+      await this.saveNow();
+    } catch {
+      if (!context.isDisposed) this.showNotice(); // after "Cancel", the file is still unsaved
+    } finally {
+      context.lastModifiedCheckMargin = margin;
+    }
+  }
+
   showNotice() {
+    const { Notification } = this.apputils;
+    const message = `Your changes are not being saved, because ${this.context.path} has changed on disk.`;
     // An update brings back a notice that the student has hidden.
-    if (this.notice && this.Notification.update({ id: this.notice })) return;
+    if (this.notice && Notification.update({ id: this.notice, message })) return;
     const choose = () => {
       this.dismissNotice();
-      this.inTurn(this.saveNow).catch(() => this.showNotice()); // after "Cancel", the file is still unsaved
+      this.inTurn(() => this.askWhichToKeep());
     };
-    this.notice = this.Notification.warning(
-      `Your changes are not being saved, because ${this.context.path} has changed on disk.`,
-      { autoClose: false, actions: [{ label: "Choose which version to keep", callback: choose }] },
-    );
+    this.notice = Notification.warning(message, { autoClose: false, actions: [{ label: CHOOSE, callback: choose }] });
   }
 
   dismissNotice() {
-    if (this.notice) this.Notification.dismiss(this.notice);
+    if (this.notice) this.apputils.Notification.dismiss(this.notice);
     this.notice = undefined;
   }
+}
 
-  /**
-   * A failed save opens a dialog, so these saves pause until another has succeeded or the file is reloaded.
-   * @param {() => boolean} isWanted
-   */
-  saveRegularly(isWanted) {
-    let isPaused = false;
-    this.context.saveState.connect((_, state) => {
-      isPaused = state !== "completed";
-    });
-    this.context.fileChanged.connect(() => {
-      isPaused = false;
-    });
-    const timer = setInterval(() => isWanted() && !isPaused && this.saveUnasked(), SAVE_EVERY_MS);
-    this.context.disposed.connect(() => clearInterval(timer));
-  }
+/**
+ * Calls `save` at a fixed interval, whereas JupyterLab's autosave waits ten times as long as its last save took.
+ * A failed save opens a dialog, so these saves pause until another has succeeded or the file is reloaded.
+ * @param {any} context
+ * @param {number} intervalMs
+ * @param {() => void} save
+ */
+function saveRegularly(context, intervalMs, save) {
+  let isPaused = false;
+  context.saveState.connect((_, state) => {
+    isPaused = state !== "completed";
+  });
+  context.fileChanged.connect(() => {
+    isPaused = false;
+  });
+  const timer = setInterval(() => isPaused || save(), intervalMs);
+  context.disposed.connect(() => clearInterval(timer));
+}
+
+/**
+ * Keeps to the interval of the site's autosave. There, a save may wait for another tab before it starts.
+ * @param {any} context
+ * @param {any} settings
+ */
+function saveRegularlyOnSite(context, settings) {
+  let isSaving = false;
+  saveRegularly(context, 1000 * settings.get("autosaveInterval").composite, async () => {
+    if (isSaving || !context.model.dirty || !settings.get("autosave").composite) return;
+    isSaving = true;
+    await context.save().catch(() => {}); // JupyterLab reports the failure
+    isSaving = false;
+  });
 }
 
 /**
@@ -168,7 +249,7 @@ function isUsual(settings) {
 
 /** @type {import("./cells.js").Feature} */
 export async function activate({ app, NotebookActions, load, site, savesOften, panelOf }) {
-  const [{ Notification }, { ISettingRegistry }] = await Promise.all(
+  const [apputils, { ISettingRegistry }] = await Promise.all(
     ["@jupyterlab/apputils", "@jupyterlab/settingregistry"].map(load),
   );
   const watched = new WeakSet(),
@@ -180,11 +261,13 @@ export async function activate({ app, NotebookActions, load, site, savesOften, p
     await context.ready;
     ignoreKernelDetails(context.model);
     keepLateEdits(context);
-    if (site) return; // it has no server, and site/tabs.js guards its saves
-    savers.set(context, new Saver(context, app, Notification));
-    if (!savesOften) return;
+    // The site has no server, and site/tabs.js guards its saves.
+    if (!site) savers.set(context, new Saver(context, app, apputils));
+    if (!site && !savesOften) return;
     const settings = await (await app.resolveRequiredService(ISettingRegistry)).load(SETTINGS);
-    if (!context.isDisposed) savers.get(context).saveRegularly(() => isUsual(settings));
+    if (context.isDisposed) return;
+    if (site) saveRegularlyOnSite(context, settings);
+    else saveRegularly(context, SAVE_EVERY_MS, () => isUsual(settings) && savers.get(context).saveUnasked());
   };
   for (const factory of ["Notebook", "Editor"]) {
     app.docRegistry.addWidgetExtension(factory, {

@@ -1,6 +1,7 @@
 // The button *Hand in*: it saves, checks, and offers the one file to upload, for a lesson, a build, the project or an exam.
 import { python } from "../cells.js";
 import { answerOf, isCheck, sourceOf } from "../exercises.js";
+import { CHOOSE } from "../saving.js";
 import { checkNotebook, runFresh } from "./check.js";
 import { ONLY_NOTEBOOK, STYLE, describeZip, notChecked, openDialog, sum, zipName } from "./dialog.js";
 import { encode, findProjects, projectFiles, readFiles } from "./files.js";
@@ -81,7 +82,7 @@ async function handIn(lab, panel) {
   const { commands } = lab.app, { path, localPath, model } = panel.context, way = wayOf(panel);
   const name = localPath.split("/").at(-1), folder = path.slice(0, -name.length);
   if (!way) return openDialog("Hand in").finish(`${name} has nothing to hand in.`);
-  const unsaved = await saveWork(lab.app, panel, folder); // first, since this may have a question of its own
+  const { unsaved, changedOnDisk } = await saveWork(lab.app, panel, folder); // first, since this may have a question of its own
   const notebook = model.toJSON();
   if (document.querySelector("dialog.dslab-hand-in")) return undefined; // a double click
   const view = openDialog(way === handInProject ? "Hand in your project" : `Hand in ${name}`);
@@ -96,7 +97,10 @@ async function handIn(lab, panel) {
   try {
     return await way(work);
   } catch (error) {
-    return view.finish(notChecked(error));
+    if (!changedOnDisk.length) return view.finish(notChecked(error));
+    return view.finish(
+      `Your work was not checked, because ${changedOnDisk.join(" and ")} changed on disk while you had another version open.`,
+      [], `Close this dialog, press “${CHOOSE}” in the notice, and then hand in again.`);
   }
 }
 
