@@ -45,6 +45,12 @@ RESTART = """async () => {
   await ready;
   return order[0];
 }"""
+SAVE_WHILE_BUSY = """async (code) => {
+  const { context, sessionContext } = window.jupyterapp.shell.currentWidget;
+  const request = sessionContext.session.kernel.requestExecute({ code });
+  await new Promise((started) => { request.onIOPub = ({ header }) => header.msg_type === 'stream' && started(); });
+  await context.save();
+}"""
 
 
 def crash(lab: Locator, node: str) -> None:
@@ -163,3 +169,47 @@ def test_the_common_program_reaches_a_lab_with_a_busy_kernel_and_after_a_reload(
     page.evaluate(RUN, 4)
     expect(page.locator(".dslab-lab")).to_have_count(2)
     assert page.evaluate(RUN, 3) == "True\n"
+
+
+@pytest.mark.own_page
+def test_after_a_restart_run_says_what_is_lost_and_asks_nothing(page: Page, write_notebook, run_notebook):
+    """It runs its own cell, although another one is being edited."""
+    write_notebook("afresh.ipynb", IMPORTS, "Lab(raft.cluster(3))", "# another cell")
+    run_notebook("afresh.ipynb")
+    lab = page.locator(".dslab-lab")
+    crash(lab, "n1")
+    expect_crashed(lab, "n1")
+    page.evaluate(RESTART)
+    expect(lab).to_contain_text("The lab will start afresh, without your actions and ticks.")
+    page.get_by_text("# another cell").click()
+    lab.get_by_role("button", name="Run", exact=True).click()
+    expect(page.locator(".dslab-lab:not(.is-over)")).to_be_visible()
+    expect(page.locator(".jp-Dialog")).to_have_count(0)
+    crash(lab, "n2")
+    expect_crashed(lab, "n2")
+
+
+@pytest.mark.own_page
+def test_after_a_reload_a_lab_says_that_it_waits_for_as_long_as_a_cell_runs(page: Page, write_notebook, run_notebook,
+                                                                            tmp_path):
+    """It does not offer to run its cell, which would lose what the student did in it."""
+    go_on = tmp_path / "go-on"
+    write_notebook("busy.ipynb", IMPORTS, "Lab(raft.cluster(3))")
+    page.clock.install()
+    run_notebook("busy.ipynb")
+    lab, saved = page.locator(".dslab-lab"), page.locator(".dslab-saved")
+    crash(lab, "n1")
+    expect_crashed(lab, "n1")
+    page.evaluate(SAVE_WHILE_BUSY, f"import os, time\nprint()\nwhile not os.path.exists({str(go_on)!r}): time.sleep(0.1)")
+    try:
+        page.reload()
+        waiting = saved.get_by_text("Waiting for the kernel")
+        expect(waiting).to_be_visible(timeout=PATIENCE)
+        page.clock.fast_forward(10_000)
+        expect(waiting).to_be_visible()
+        expect(saved.get_by_role("button")).to_have_count(0)
+    finally:
+        go_on.touch()
+    expect(lab).to_be_visible()
+    use_control(lab, "end")
+    expect_crashed(lab, "n1")

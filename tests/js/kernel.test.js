@@ -71,8 +71,10 @@ test("where messages come through, nothing is changed or asked for", async () =>
   assert.deepEqual(await hears(WidgetModel), { heard: ["hello"], sent: [] });
 });
 
+const AFRESH = "run this cell again. The lab will start afresh, without your actions and ticks.";
+
 function lab() {
-  const { window } = new JSDOM("<!doctype html><body><div class=jp-Notebook></div></body>", { pretendToBeVisual: true });
+  const { window } = new JSDOM("<!doctype html><body><main class=jp-Notebook><div class=jp-Cell></div></main></body>", { pretendToBeVisual: true });
   const model = new WidgetModel(modelState(electionRun()));
   const el = window.document.querySelector("div");
   const stop = render({ model: proxy(model), el });
@@ -92,9 +94,9 @@ test("after a restart the lab says so, takes back what waited, and still plays",
   assert.equal(model.sent.length, 1);
   kernel.statusChanged.emit("restarting");
   await settle();
-  assert.equal(says(), "The kernel was restarted: run this cell again.");
+  assert.equal(says(), `The kernel was restarted: ${AFRESH}`);
   assert.equal(notice(), "This action was not carried out: crash n5.");
-  assert.equal(root.querySelector("[data-commandlinker-command]").dataset.commandlinkerCommand, "notebook:run-cell");
+  assert.ok([...root.querySelectorAll("button")].some((button) => button.textContent === "Run"));
   crash();
   assert.equal(model.sent.length, 1, "nothing is sent any more");
   assert.match(root.querySelector(".ds-server-menu").textContent, /That needs the kernel/);
@@ -106,11 +108,11 @@ test("after a restart the lab says so, takes back what waited, and still plays",
 test("a kernel that has ended, and one that does not know the lab, are told apart", async () => {
   const ended = lab();
   ended.kernel.disposed.emit();
-  assert.equal(ended.says(), "The kernel has stopped: run this cell again.");
+  assert.equal(ended.says(), `The kernel has stopped: ${AFRESH}`);
   const unknown = lab();
   unknown.crash();
   unknown.model.idle();
-  assert.equal(unknown.says(), "Python has closed this lab: run this cell again.");
+  assert.equal(unknown.says(), `Python has closed this lab: ${AFRESH}`);
   const answered = lab();
   answered.crash();
   answered.model.reply({ id: answered.model.sent[0].id, ok: false, error: "no" });

@@ -6,7 +6,7 @@ import { element, outputsOf, python, selectAndRun, textOf } from "./cells.js";
 import { about, isCheck } from "./exercises.js";
 
 const VIEW = "application/vnd.jupyter.widget-view+json", SVG = "image/svg+xml", PNG = "image/png";
-// While the kernel has not said whether it has a widget: when its picture appears, and when the button does.
+// While the kernel has not said whether it has a widget: when its picture appears, and when the button does unless the kernel is busy.
 const PICTURE_MS = 500, BUTTON_MS = 8000;
 const STYLE = `
 .jp-RenderedSVG:not(.jp-mod-unconfined) > img { max-width: 100%; height: auto; }
@@ -18,7 +18,10 @@ const STYLE = `
   display: flex; align-items: center; justify-content: space-between; gap: 12px; padding: 8px 12px;
   background: var(--jp-layout-color2, #f3f3f4); color: var(--jp-ui-font-color0, #0b0e14);
 }
-.dslab-saved.is-waiting header { visibility: hidden; }
+/* A recording on the browser site needs no kernel. The hidden button keeps the bar's height. */
+.dslab-saved:is(:not(.is-waiting), :has(iframe)) .dslab-wait, .dslab-saved.is-waiting:not(:has(iframe)) p:has(kbd) { display: none; }
+.dslab-saved.is-waiting:not(:has(iframe)) button { visibility: hidden; }
+.dslab-saved.is-waiting > img { pointer-events: none; }
 .dslab-saved p { margin: 0; font-weight: 600; }
 .dslab-saved kbd {
   margin-left: 4px; padding: 1px 6px; border: 1px solid currentColor; border-radius: 4px; font: inherit; font-weight: 400;
@@ -100,7 +103,9 @@ function frame(model, run, panel) {
   const words = element("p", {}, SVG in model.data ? "Click the picture to play, or run this cell: " : "Run this cell to see this again: ");
   words.append(element("kbd", {}, "Shift"), element("kbd", {}, "Enter"));
   const button = element("button", { type: "button", onclick: start }, "\u25b6 Run");
-  const root = element("div", { className: "dslab-saved" }, element("header", {}, words, button));
+  const wait = element("p", { className: "dslab-wait" }, "Waiting for the kernel, which may be running another cell.");
+  if (SVG in model.data) wait.append(" Until it responds, you see a saved picture.");
+  const root = element("div", { className: "dslab-saved" }, element("header", {}, words, wait, button));
   if (SVG in model.data) root.append(picture(model, THEMES), foldedText(descriptionOf(model)));
   else if (typeof model.metadata.dslab?.saved_text === "string") root.append(savedText(model.metadata.dslab.saved_text, panel));
   for (const finish of finishers) finish(root, model, panel);
@@ -144,6 +149,12 @@ async function lives(model, { sessionContext }) {
   }
 }
 
+/** Whether the kernel is running a cell. If that cell began before the page was loaded, the page has heard no status yet. */
+function isBusy({ sessionContext }) {
+  const kernel = sessionContext.session?.kernel;
+  return kernel?.connectionStatus === "connected" && ["busy", "unknown"].includes(kernel.status);
+}
+
 /** Lets a renderer of widgets show the picture where it would say that it finds no widget. */
 function frameWidget(renderer, run, panel) {
   const { node } = renderer, render = renderer.renderModel.bind(renderer);
@@ -154,13 +165,19 @@ function frameWidget(renderer, run, panel) {
     saved.classList.toggle("is-waiting", waiting);
     if (!node.contains(saved)) node.replaceChildren(saved);
   };
+  // A busy kernel may still have the lab, and running its cell would lose what the student did there.
+  const offerRun = (model) => {
+    if (renderer.isDisposed || renderer.widgets.length) return;
+    if (isBusy(panel)) timers.push(setTimeout(offerRun, BUTTON_MS, model));
+    else place(model, false);
+  };
   renderer.renderModel = async (model, again = false) => {
     timers.forEach(clearTimeout);
     // A widget's state in the file of a stranger may hold a program; what a kernel has, somebody ran here.
     if (!model.trusted && panel.content.model?.getMetadata("widgets")) return place(model, false);
     const rendered = render(model);
     node.replaceChildren(...(saved ? [saved] : [])); // in place of "Loading widget..."
-    timers = [setTimeout(place, PICTURE_MS, model, true), setTimeout(place, BUTTON_MS, model, false)];
+    timers = [setTimeout(place, PICTURE_MS, model, true), setTimeout(offerRun, BUTTON_MS, model)];
     await rendered;
     if (renderer.isDisposed || renderer.widgets.length) return; // it is there
     if (node.contains(saved) || !node.textContent) return; // not known yet: it renders again when the kernel has answered

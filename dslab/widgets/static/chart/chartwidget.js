@@ -4,7 +4,7 @@ import { playKeyRows } from "../panels/keytable.js";
 import { questionInTrait } from "../panels/standalone.js";
 import { h, setAttrs } from "../shared/format.js";
 import { canFillWindow, designPixel, layoutMode, OWN_KEYS, watchRoom, watchTheme } from "../shared/host.js";
-import { reachPython, runButton } from "../shared/kernel.js";
+import { endOfChart, reachPython } from "../shared/kernel.js";
 import { createSpeaker, keyAction, keyIsTaken } from "../lab/shortcuts.js";
 import { createPresenter } from "../shared/presenter.js";
 import { BASIC_PLAY_CONTROLS } from "../time/playbuttons.js";
@@ -190,7 +190,7 @@ export function renderChart({ model, el, presenting = false }) {
   model.on("change:prediction", showWishes);
   draw();
   const python = reachPython(model, (sentence) => {
-    over.replaceChildren(h(doc, "b", {}, sentence), runButton(root) ?? "");
+    over.replaceChildren(...endOfChart(root, sentence));
     over.hidden = false;
     for (const each of [controls.el, ...controls.buttons, ...question.el.querySelectorAll("input, button")]) each.disabled = true;
     speaker.say(sentence);

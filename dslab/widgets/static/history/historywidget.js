@@ -3,7 +3,7 @@
 import { createReveal } from "../chart/chartreveal.js";
 import { h, icon, setAttrs } from "../shared/format.js";
 import { layoutMode, OWN_KEYS, watchRoom, watchTheme } from "../shared/host.js";
-import { reachPython, runButton } from "../shared/kernel.js";
+import { endOfChart, reachPython } from "../shared/kernel.js";
 import { createSpeaker } from "../lab/shortcuts.js";
 import { isPresenting } from "../shared/presenter.js";
 import { createHistoryChart } from "./historychart.js";
@@ -93,7 +93,7 @@ export function renderHistory({ model, el, presenting = false }) {
   for (const change of changes) model.on(change, reveal.update);
   reveal.update();
   const python = reachPython(model, (sentence) => {
-    over.replaceChildren(h(doc, "b", {}, sentence), runButton(root) ?? "");
+    over.replaceChildren(...endOfChart(root, sentence));
     over.hidden = false;
     speaker.say(sentence);
   });

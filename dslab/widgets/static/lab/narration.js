@@ -135,9 +135,9 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
 
   /** Python answers no more: from now on the head says why and what to do. */
   function end(why, root) {
-    over = why;
+    over = `${why} The lab will start afresh, without your actions and ticks.`;
     run.append(runButton(root) ?? "");
-    speaker.say(why);
+    speaker.say(over);
   }
 
   /** Says the sentence on show with its reason, in place of all that waits to be said. */

@@ -299,9 +299,16 @@ function markHolders(el) {
   observer.observe(el);
 }
 
-/** The attributes with which a button runs the cell around `root`. Only JupyterLab offers that; elsewhere null. */
-export function runsCell(root) {
-  return root.closest(".jp-Notebook") && { "data-commandlinker-command": "notebook:run-cell" };
+/**
+ * Returns a function that runs the cell around `root`. Only JupyterLab offers that; elsewhere the result is null.
+ * It presses Ctrl+Enter, because JupyterLab meets a link to a command in a widget with a warning, even in a trusted notebook.
+ */
+export function cellRunner(root) {
+  const cell = root.closest(".jp-Notebook .jp-Cell");
+  return cell && (() => {
+    cell.focus({ preventScroll: true });
+    cell.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", keyCode: 13, ctrlKey: true, bubbles: true, cancelable: true }));
+  });
 }
 
 /** Lets `anchor` open a notebook. Only JupyterLab gets the fragment, with which VS Code would show empty cells. */

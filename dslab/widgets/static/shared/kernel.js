@@ -2,7 +2,7 @@
 
 import { renewSubshell, watchConnection } from "./connection.js";
 import { h, icon } from "./format.js";
-import { runsCell } from "./host.js";
+import { cellRunner } from "./host.js";
 
 const RESTARTED = "The kernel was restarted";
 const SAID = { restarting: RESTARTED, autorestarting: RESTARTED, dead: "The kernel has stopped" };
@@ -104,6 +104,14 @@ export function reachPython(model, ended, resumed = nothing) {
 /** A button that runs the cell around `root`, where the host is JupyterLab. */
 export function runButton(root) {
   const doc = root.ownerDocument;
-  const runs = runsCell(root);
-  return runs && h(doc, "button", { type: "button", class: "ds-btn ds-solid", ...runs }, icon(doc, "play"), "Run");
+  const run = cellRunner(root);
+  if (!run) return null;
+  const button = h(doc, "button", { type: "button", class: "ds-btn ds-solid" }, icon(doc, "play"), "Run");
+  button.addEventListener("click", run);
+  return button;
+}
+
+/** Returns what a chart shows once Python no longer answers it: the reason, what a new run loses, and the button. */
+export function endOfChart(root, sentence) {
+  return [h(root.ownerDocument, "b", {}, `${sentence} The chart will start afresh.`), runButton(root) ?? ""];
 }

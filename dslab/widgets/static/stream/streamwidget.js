@@ -6,7 +6,7 @@ import { createReveal } from "../chart/chartreveal.js";
 import { questionInTrait } from "../panels/standalone.js";
 import { h, icon } from "../shared/format.js";
 import { OWN_KEYS, watchRoom, watchTheme } from "../shared/host.js";
-import { reachPython, runButton } from "../shared/kernel.js";
+import { endOfChart, reachPython } from "../shared/kernel.js";
 import { isPresenting } from "../shared/presenter.js";
 import { createSpeaker } from "../lab/shortcuts.js";
 import { createStreamCuts } from "./streamcuts.js";
@@ -103,7 +103,7 @@ export function renderStream({ model, el, presenting = false }) {
   model.on("change:cuts", drawCuts);
   draw();
   const python = reachPython(model, (sentence) => {
-    over.replaceChildren(h(doc, "b", {}, sentence), runButton(root) ?? "");
+    over.replaceChildren(...endOfChart(root, sentence));
     over.hidden = false;
     speaker.say(sentence);
     drawCuts();

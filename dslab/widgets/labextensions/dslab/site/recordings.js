@@ -10,7 +10,6 @@ body[data-jp-theme-light="false"] .dslab-saved iframe { color-scheme: dark; }
 .dslab-saved:has(iframe[style]) > img { display: none; }
 .dslab-saved:has(iframe[style]) { border: 0; }
 .dslab-saved:has(iframe[style]) header { margin-bottom: 4px; padding-block: 3px; border-radius: 8px; }
-.dslab-saved.is-waiting:has(iframe) header { visibility: visible; }
 /* A recorded run waits for its prediction; see dslab/lite/recorded.py. */
 .jp-OutputArea-child:has(.dc-guess):not(:has(.dc-guess[open])) ~ .jp-OutputArea-child { display: none; }`;
 const TABLE = Array.from({ length: 256 }, (_, byte) => Array.from({ length: 8 }).reduce((c) => (c >>> 1) ^ (c & 1 ? 0xedb88320 : 0), byte));
