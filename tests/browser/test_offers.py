@@ -128,6 +128,24 @@ def test_the_model_answer_is_shown_after_the_last_hint_or_a_pass_and_is_never_sa
     expect(last_check.locator(".dc-compare")).to_be_hidden()
 
 
+def test_a_passing_answer_is_still_offered_after_the_outputs_are_cleared(learner, page):
+    button = page.get_by_role("button", name=BRING_BACK)
+    learner.check(PASSING)
+    expect(learner.cell("follow-the-majority-lies")).to_contain_text("Go on")
+    page.evaluate("() => jupyterapp.commands.execute('notebook:clear-all-cell-outputs')")
+    expect(learner.cell(CHECK).locator(".dslab-card")).to_have_count(0)
+    expect(button).to_have_count(0)
+    learner.cell(ANSWER, WRONG)
+    learner.cell(CHECK)
+    expect(button).to_be_visible()
+
+    assert "canary" not in learner.restart().replace("else 'retreat'  # canary", "")  # only the helper is still there
+    learner.cell(CHECK)
+    button.click()
+    expect(button).to_have_count(0)
+    assert ["code", PASSING] in page.evaluate(CELLS)
+
+
 def test_a_passing_answer_comes_back_after_a_restart_with_its_helper_and_its_file(learner, page):
     button = page.get_by_role("button", name=BRING_BACK)
     learner.check(PASSING)

@@ -1,5 +1,6 @@
 // Brings back the last answer that passed. dslab/widgets/progress/kept_answers.py keeps it outside the notebook, and a
-// verdict says only that there is one, so the button shows even before a kernel has started.
+// verdict says only that there is one, so the button shows even before a kernel has started. The check's cell copies that
+// into its own metadata, so that the button outlasts *Clear Outputs*.
 import { askKernel } from "./ask.js";
 import { element, outputsOf } from "./cells.js";
 import { control } from "./check_button.js";
@@ -7,7 +8,10 @@ import { checksum } from "./course/ticks.js";
 import { about, answerOf, checksOf, isCheck, plain, sourceOf } from "./exercises.js";
 import { nameOf } from "./originals.js";
 import { edit, keptCell } from "./restore.js";
+import { withoutEditing } from "./saving.js";
 
+const IN_CELL = "dslab_kept";
+const NOTE_KEYS = ["checksum", "passed", "of", "lost", "judged"]; // saving a notebook changes their order
 const LABEL = "Bring back my last passing answer";
 const STYLE = `
 .dslab-line button.dslab-bring-back { margin-left: auto; text-decoration: underline; text-underline-offset: 3px; }
@@ -15,23 +19,34 @@ const STYLE = `
 @media print { .dslab-bring-back { display: none; } }`;
 
 /**
- * Return the label of an exercise's button, or "" if its verdicts know of no kept answer other than the present one.
+ * Copy into a check's metadata what its verdict says about the kept answer. Without a verdict, the last copy stays.
+ * @param {any} model of the notebook
+ * @param {any} check
+ */
+function noteKept(model, check) {
+  const verdict = outputsOf(check).findLast(({ metadata }) => metadata.dslab?.verdict)?.metadata.dslab;
+  if (!verdict) return;
+  const note = verdict.kept && { ...verdict.kept, judged: checksum(String(verdict.judged)) };
+  if (JSON.stringify(note, NOTE_KEYS) === JSON.stringify(check.getMetadata(IN_CELL), NOTE_KEYS)) return;
+  withoutEditing(model, () => (note ? check.setMetadata(IN_CELL, note) : check.deleteMetadata(IN_CELL)));
+}
+
+/**
+ * Return the label of an exercise's button, or "" if its checks know of no kept answer other than the present one.
  * @param {any[]} cells
  * @param {string} exercise
  */
 function labelFor(cells, exercise) {
-  const outputs = checksOf(cells, exercise).flatMap(outputsOf);
-  const verdicts = outputs.map(({ metadata }) => metadata.dslab).filter((verdict) => verdict?.kept);
-  const answer = verdicts.length && answerOf(cells, exercise);
+  const notes = checksOf(cells, exercise).flatMap((check) => check.getMetadata(IN_CELL) ?? []);
+  const answer = notes.length && answerOf(cells, exercise);
   if (!answer) return "";
-  const code = sourceOf(answer);
-  const sum = checksum(code);
-  const isEdited = verdicts.every(({ kept }) => kept.checksum !== sum);
+  const sum = checksum(sourceOf(answer));
+  const isEdited = notes.every((note) => note.checksum !== sum);
   // Only the kernel notices an experiment in a file or in another cell.
-  const hasFailed = verdicts.some(({ kept, judged }) => kept.lost && plain(String(judged)) === plain(code));
+  const hasFailed = notes.some(({ lost, judged }) => lost && judged === sum);
   if (!isEdited && !hasFailed) return "";
-  const passed = Math.max(...verdicts.map(({ kept }) => kept.passed));
-  const total = verdicts[0].kept.of;
+  const passed = Math.max(...notes.map((note) => note.passed));
+  const total = notes[0].of;
   return passed < total ? `Bring back my answer that passed ${passed} of ${total} checks` : LABEL;
 }
 
@@ -119,6 +134,7 @@ export async function activate({ app, load, onNotebook, addStyle }) {
   const showButtons = (panel) => {
     if (panel.isDisposed) return;
     const cells = [...panel.model.cells];
+    for (const check of cells.filter(isCheck)) noteKept(panel.model, check);
     for (const { model, node } of panel.content.widgets.filter((widget) => isCheck(widget.model))) {
       const line = node.querySelector(".dslab-check")?.parentElement;
       if (!line) continue;
