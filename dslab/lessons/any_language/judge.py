@@ -18,9 +18,9 @@ from dslab.sim.errors import BudgetError
 from dslab.sim.wording import count
 from dslab.widgets.notebook.shell import show_after_cell
 
-from .trials import CALM_MS, Trial
+from .trials import CALM_MS, LATENCY_MS, Trial
 
-MOST_EVENTS, ANSWER_MS, LATENCY_MS = 5_000, 1_000, 10
+MOST_EVENTS, ANSWER_MS = 5_000, 1_000
 LONGEST_REAL_MS = 25_000                                   # of a run for which a student must really wait
 START_MS = 2_000                                           # in real time, for the programs to start
 STUB = "NotImplementedError: write your answer here"
@@ -72,8 +72,9 @@ def _try(name: str, program: Built, trial: Trial, real: bool) -> None:
     server: Any = system.classes["n0"]
     server.start = server.start._replace(graded_calls=True)
     server.equal_clocks = trial.workload == "unique-ids"   # or else the time alone would pass for an id
+    budget = max(MOST_EVENTS, 10 * len(case.schedule))
     try:
-        trace = simulate(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=MOST_EVENTS)
+        trace = simulate(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=budget)
         stopped = None
     except DslabError as error:
         if not getattr(error, "trace", None):

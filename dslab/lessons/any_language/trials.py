@@ -9,6 +9,7 @@ from dslab.sim.case import Case, at
 
 Schedule = list[dict[str, Any]]
 CALM_MS, WATCHED_MS = 10_000, 10_000       # until the last reads; then for so long, nothing may be sent
+LATENCY_MS = 10
 
 
 class Trial(NamedTuple):
@@ -98,6 +99,10 @@ IDS = [
     ids("cut-off", "The two servers cannot reach each other, and each receives 100 requests.",
         [at(10, "partition", groups=[["n0"]]), *[_ask(50 + 25 * i, server) for i in range(100) for server in (0, 1)]],
         "How many different ids can your server generate in this time?"),
+    # Among 5,000 draws from a million numbers, two are equal in all but four of a million runs.
+    ids("many", "Nothing fails, and each of the two servers receives 2,500 requests.",
+        [_ask(50 + 25 * i, server) for i in range(2_500) for server in (0, 1)],
+        "How many different ids can your server generate, and how likely is a duplicate among a billion?"),
 ]
 
 BROADCAST = [
@@ -111,5 +116,12 @@ BROADCAST = [
     broadcast("one-way", "For two seconds, n1 can receive from n0, but its own messages to n0 are lost.",
               [at(50, "cut", source="n1", target="n0"), _ask(100, 0, "broadcast 1"), _ask(150, 1, "broadcast 9"),
                at(2_050, "heal")], "Does a message from a server prove that it has all your values?", nodes=2),
+    # A server chooses when it sends, so only a slow way back makes sure that a value overlaps a confirmation.
+    broadcast("late-confirmation", "n1's messages take two seconds. While they are in transit, n0 is cut off from n1 "
+              "and receives a second value.",
+              [at(50, "link", source="n1", target="n0", latency=2_000), _ask(100, 0, "broadcast 3"),
+               at(1_500, "cut", source="n0", target="n1"), _ask(1_600, 0, "broadcast 7"),
+               at(4_050, "link", source="n1", target="n0", latency=LATENCY_MS), at(4_050, "heal")],
+              "Which values had n1 received when it sent its confirmation, and which does n0 stop sending?", nodes=2),
     long_partition(45, 1, nodes=2),
 ]

@@ -87,8 +87,22 @@ def only_the_last_plan_remains(world: World) -> bool | str:
     return f"the active plan is {dns.active} and the stored ones are {sorted(dns.plans)}, not just plan {LAST_PLAN}"
 
 
+def each_update_takes_effect(world: World) -> str | None:
+    """Without faults, each plan is active and all others are deleted by the time the next plan is made."""
+    previous_plan = world.memory.get("made", 0)
+    world.memory["made"] = newest_plan = getattr(world.nodes["planner"], "made", 0)
+    if previous_plan in (0, newest_plan):
+        return None
+    dns = world.nodes["dns"]
+    if dns.active == previous_plan and set(dns.plans) == {previous_plan}:
+        return None
+    state = f"the active plan is {dns.active} and the stored ones are {sorted(dns.plans)}"
+    return f"nothing disturbed the update to plan {previous_plan}, but when plan {newest_plan} is made, {state}"
+
+
 PROPERTY = name_has_an_address
 GOAL = only_the_last_plan_remains
+WITHOUT_FAULTS = [each_update_takes_effect]
 
 HISTORIES = [
     ("Plan 2 replaces plan 1.", [(1, [1]), (2, [1, 2]), (2, [2])], "What do you return if nothing is wrong?"),
@@ -117,7 +131,7 @@ def _delay(ms: int, updater: str, latency: int) -> dict[str, Any]:
 _WHICH_IS_ACTIVE = "Which plan is active when the `Clean` arrives?"
 
 CASES = [
-    _case("calm", "Nothing is delayed.", "Is the active plan stored after every step?", []),
+    _case("calm", "Nothing is delayed.", "Does every plan become active, and is it stored while it is?", []),
     _case(
         "paused-updater",
         "u1 is paused with plan 1, and resumes just after u2 has applied plan 2.",
@@ -141,6 +155,12 @@ CASES = [
         "The `Apply` for plan 1 arrives after plan 2's `Clean`.",
         "Is the active plan stored after every step?",
         [_delay(0, "u1", latency=320)],
+    ),
+    _case(
+        "skipped-plan",
+        "The `Apply` for plan 3 arrives after plan 4's `Clean`.",
+        "Does your server still accept new plans after one has been late?",
+        [_delay(400, "u1", latency=320)],
     ),
 ]
 

@@ -135,6 +135,12 @@ CASES = [
         [withdraw(0, 1, 70), withdraw(0, 2, 30), withdraw(400, 1, 1), withdraw(400, 2, 1)],
     ),
     _case(
+        "everything-twice",
+        "Both clients ask for all 100 coins at the same time.",
+        "What is the balance when the second `Debit` arrives, and how does your ledger treat that value?",
+        [withdraw(0, 1, 100), withdraw(0, 2, 100)],
+    ),
+    _case(
         "slow-debit",
         "The ledger's first answer to site1 takes two seconds. Meanwhile, c2 asks for 30 coins, and then for 21.",
         "What can happen to the balance between a `Check` and its `Debit`?",

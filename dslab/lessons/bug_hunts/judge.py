@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+from dslab.check.exercises.answers import verify
 from dslab.check.exercises.calls import Situation
 from dslab.check.invariants import check_trace
 from dslab.check.random_search.result import SearchResult
@@ -17,7 +18,7 @@ from dslab.sim import Node, System, World, simulate
 from dslab.sim.case import Case
 from dslab.sim.feedback import Condition
 from dslab.sim.properties import Violation
-from dslab.widgets.checks.report import judge_calls, verify
+from dslab.widgets.checks.report import judge_calls, reporting
 from dslab.widgets.counterexample import show_counterexample
 
 History = list[Any]
@@ -31,7 +32,11 @@ VIOLATED = Condition(
 
 
 class Incident(Protocol):
-    """What the module of a hunt defines."""
+    """What the module of a hunt defines.
+
+    It may also define `WITHOUT_FAULTS`, a list of properties that a repair must preserve in the cases with an empty
+    schedule. They state what `GOAL` cannot, because a goal is judged only at the end of a run.
+    """
 
     @property
     def HISTORIES(self) -> Sequence[tuple[str, History, str]]:  # noqa: N802
@@ -102,11 +107,17 @@ class Hunt:
 
     def judge_repair(self, name: str, answer: type[Node], minutes: int) -> None:
         """Check that your class preserves the course's property and still reaches the goal."""
+        reporting(self._verify_repair)(name, answer, minutes)
 
+    def _verify_repair(self, name: str, answer: type[Node], minutes: int) -> str:
         def system_with(server: type[Node], nodes: int, clients: int) -> System:
             return self.build(server, on_history(self.incident)).recovering(self.incident.GOAL)
 
-        verify(name, answer, system_with, cases=self.incident.CASES, minutes=minutes)
+        verdict = verify(name, answer, system_with, cases=self.incident.CASES, minutes=minutes)
+        if properties := getattr(self.incident, "WITHOUT_FAULTS", ()):
+            calm_cases = [case for case in self.incident.CASES if not case.schedule]
+            verify(name, answer, system_with, cases=calm_cases, properties=properties, minutes=minutes)
+        return verdict
 
     def _recorded_histories(self) -> Iterator[tuple[str, History, str]]:
         """Yield the faulty protocol's histories. The cases' own stories would give the bug away."""

@@ -136,4 +136,7 @@ CASES = [
                        "again.",
          [slow_bank(0, 700), book(0, "c1", "C"), book(1_000, "c2", "C")],
          until=1_500, nodes=2, clients=2, question="For whom was the seat held when the slow reply arrived?"),
+    Case("other-seat", "c1's card is declined while c2 is waiting for another seat. Then c3 asks for that seat.",
+         [slow_bank(0, 250), book(0, "c2", "B"), book(50, "c1", "A"), book(150, "c3", "B")],
+         until=1_000, nodes=2, clients=3, question="Which seats does your office free when a card is declined?"),
 ]

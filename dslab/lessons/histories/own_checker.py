@@ -133,7 +133,10 @@ def _is_right(history: list[Operation]) -> bool:
 def _draw_choice(random: Random) -> tuple[Plain, list[Plain]]:
     history = history_of(random.randrange(10_000), size=5)
     remaining = [plain(operation) for operation in random.sample(history, random.randint(1, 4))]
-    return random.choice(remaining), remaining
+    operation = random.choice(remaining)
+    if random.random() < 0.1:  # a reply at time 0 is a reply, although Python takes 0 for false
+        remaining.append({"client": "c4", "do": "read", "value": None, "invoked": 0, "completed": 0})
+    return operation, remaining
 
 
 def _right_choice(operation: Plain, remaining: list[Plain]) -> Condition:

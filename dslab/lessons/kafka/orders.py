@@ -17,6 +17,8 @@ Order = tuple[int, str, str]  # partition, customer and product
 # A product is in both partitions, and a customer orders the same twice in a row.
 _ORDERS = [(1, "eve", "tea"), (1, "eve", "tea"), (1, "max", "jam"), (0, "ann", "tea"), (0, "bob", "rye"),
            (1, "max", "rye"), (0, "ann", "jam"), (1, "eve", "jam"), (0, "bob", "tea")]
+# These leave partition 0 empty, so that the crash which follows them comes just after offset 0 has been counted.
+_BEFORE_CRASHES = [order for order in _ORDERS if order[0] == 1]
 # Only the first arrives before a crash. The second is then read before it, and the third in one batch with it.
 _OVERTAKEN = [(0, "bob", "jam"), (1, "max", "tea"), (0, "ann", "rye")]
 _AWKWARD = [(0, "Zoë", "Tea"), (1, "Li Na", "crème, 2 l"), (0, "Zoë", " tea")]  # three further products
@@ -34,7 +36,8 @@ def _wave(trial: Trial, orders: Sequence[Order], crashes: Sequence[int | Crash] 
     """Lets it handle these orders, with these crashes first. By how much each product's count has grown too far."""
     before, late = dict(trial.database), orders[1:] if orders is _OVERTAKEN else []
     trial.feed(orders[:len(orders) - len(late)])
-    trial.story = f"{'An order arrives' if late else f'{len(orders)} orders arrive'}, and your function is started."
+    arrival = "An order arrives at offset 0 of partition 0" if late else f"{len(orders)} orders arrive"
+    trial.story = f"{arrival}, and your function is started."
     for step in crashes:
         trial.live(step)
     trial.feed(late)
@@ -100,8 +103,8 @@ def go_on(trial: Trial, rounds: Iterable[tuple[Sequence[Order], Sequence[int | C
 
 
 def _crashing(trial: Trial, crashes: Sequence[Sequence[int | Crash]], lost: bool, twice: bool) -> str:
-    waves = _waves()
-    _without_a_crash(trial, next(waves))
+    waves = islice(_waves(), 1, None)
+    _without_a_crash(trial, _BEFORE_CRASHES)
     go_on(trial, [(_OVERTAKEN, [Crash("after")]), *zip(waves, crashes)], lost, twice)
     never = " or ".join(["lost"] * lost + ["counted twice"] * twice)
     return f"The check crashed your function at various steps, and no order was {never}."

@@ -24,6 +24,7 @@ FAILED_SWAP = "s:ann>bob"       # returns False
 MISSING_KEY = "y"               # returns None
 EMPTY_KEY = "e"                 # returns an empty string, after SET_EMPTY
 SET_EMPTY = "e:>"       # a compare-and-set, because the checker's model for other keys treats "" and None as equal
+SET_IF_MISSING = "e:>a"         # returns False after SET_EMPTY, because an empty string is a value
 
 
 def _put(run: Run, client: str, to: str | None = None) -> str:
@@ -88,9 +89,9 @@ def same_commands(run: Run) -> None:
 
 
 def exact_texts(run: Run) -> None:
-    """One client sends strings with spaces, capitals and digits, which must be stored and compared unchanged."""
+    """One client sends strings with spaces, capitals, digits or nothing, to be stored and compared unchanged."""
     leader, _ = _begin(run)
-    for command in EXACT_TEXTS:
+    for command in (*EXACT_TEXTS, SET_EMPTY, SET_IF_MISSING):
         run.call("c1", command, leader)
 
 

@@ -38,6 +38,9 @@ TREES = [
      [at(0, "delay_next", source="n0", target="n2", latency=60)]),
     ("Seven servers are connected as in the first lab. n6 pauses for a while.", CAMPUS,
      [at(0, "pause", node="n6"), at(200, "resume", node="n6")]),
+    # The run ends at 100 seconds, so a timer that outlasts this delay hardly expires at all.
+    ("n0, n1 and n2 form a line. The message from n1 to n2 takes 99 seconds.", network("0-1-2"),
+     [at(0, "delay_next", source="n1", target="n2", latency=99_000)]),
 ]
 
 # (story, network, machines)

@@ -159,6 +159,10 @@ SHARDS = (
          "The put comes after `give x` in the log. When does your server look at its shards?", 900,
          *write_in_a_move(210)[2:]),
     LOST_REPLY,
+    _two("saved-none", "c1 appends in group a, and then reads a key that has no value. The shard moves, and a slow "
+         "copy of the append reaches group b.", "c1's saved result is None. Does its row reach group b's table?", 1_800,
+         at(90, "delay_next", source="c1", target="b1", latency=1_200), *ask(100, "c1", "x1+=m", to="b1"),
+         *ask(800, "c1", "x2"), *move(1_000, "x"), *ask(1_500, "c2", "x1", to="b1")),
     _two("known-client", "c1 uses group b. Then the reply to its append in group a is lost, and that shard moves.",
          "Both tables have an entry for c1. Which of the two does group b need?", 1_000,
          *ask(50, "c1", "z1=n"), _lose_reply(90, "a1"), *ask(100, "c1", "x1+=m", "x1"), *move(200, "x")),

@@ -208,6 +208,7 @@ _HALVES = "The client cannot tell which direction was slow. Does your interval a
 EXACT = Runs((
     _case("even", "The client's clock did not drift. Each message took 50 ms.", []),
     _case("slow-replies", "Queries took 5 ms, and replies took 150 ms.", latencies(0, 5, 150), _HALVES),
+    _case("from-zero", "The client's clock started at 0. Each message took 50 ms.", [], clock_at_start=0),
     _case("slow-queries", "Queries took 150 ms, and replies took 5 ms.", latencies(0, 150, 5), _HALVES,
           clock_at_start=-4_000),
     _case("lost", "The network lost two messages: the first reply, and the first query sent at or after 1,500 ms.",

@@ -17,7 +17,7 @@ from . import protocol as pbft
 
 def _small_clusters() -> Iterator[tuple[Any, ...]]:
     for n in range(4, 17):
-        for f in range(1, (n + 2) // 3):
+        for f in range((n + 2) // 3):
             unsafe = {size: "How many servers must two such quorums share? Can all of those be Byzantine?"
                       for size in range(n) if 2 * size - n <= f}
             stuck = dict.fromkeys(range(n - f + 1, n + 1), "How many servers answer if all Byzantine ones are silent?")

@@ -196,6 +196,19 @@ ONE_REFUSES = Case(
     question="One of the five servers has denied n1 its vote. Can n1 still win?",
 )
 
+REFUSAL_BETWEEN = ONE_REFUSES._replace(
+    name="refusal-between",
+    shows="n4 is down. n1 and n5 start elections at the same time. n1 receives n2's vote, n5's denial and n3's vote, "
+          "in that order.",
+    schedule=[
+        _at(2, "crash", node="n4"),
+        *[_at(2, "link", source=a, target=b, latency=[2, 2]) for a, b in (("n1", "n2"), ("n2", "n1"))],
+        _at(2, "link", source="n3", target="n1", latency=[15, 15]),
+        *ONE_REFUSES.schedule,
+    ],
+    question="What happens to the votes that n1 already has when a denial arrives?",
+)
+
 OLD_HEARTBEATS = Case(
     "old-heartbeats",
     "n1 is leader in term 1. It receives no messages but keeps sending. n2 and n3 are in term 2 and have no leader.",
@@ -333,6 +346,7 @@ ELECTION = (
     SAID_TWICE,
     TWO_OF_FIVE_ARE_DOWN,
     ONE_REFUSES,
+    REFUSAL_BETWEEN,
     OLD_HEARTBEATS,
     LATE_CANDIDATE,
     *TWO_LOGS,

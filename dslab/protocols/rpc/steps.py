@@ -69,6 +69,9 @@ _LATE = (
           slow(0, SERVER, STUB, 300), call(0, "print A within 250")),
     _case("during-the-next-call", 'c1 called "print A" with a timeout of 250 ms, and then "print B". The first reply '
           "was slow.", slow(0, SERVER, STUB, 200), call(0, "print A within 250"), _B),
+    _case("during-retries", 'c1 called "print A" with a timeout of 250 ms, and then "print B". The first reply was '
+          "slow, and the requests for B were lost.", slow(0, SERVER, STUB, 200), call(0, "print A within 250"), _B,
+          at(200, "cut", source=STUB, target=SERVER)),
     _case("later-call", 'c1 called "print A" and got its result. At 800 ms it called "print B", and those requests '
           "were lost.", _A, at(700, "cut", source=STUB, target=SERVER), call(800, "print B"), until=2_200),
     _case("restart", 'c1 called "print A" and got its result. The stub crashed and restarted, and c1 called "print B".',

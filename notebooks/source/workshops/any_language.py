@@ -231,6 +231,18 @@ for line in sys.stdin:
         reply["id"] = random.randrange(1000)
     print(json.dumps({"src": me, "dest": message["src"], "body": reply}), flush=True)
 
+# %% name="unique-ids-mutant-million" tags=["mutant"] property="among a billion"
+# %%program ids.py
+import json, random, sys
+
+for line in sys.stdin:
+    message = json.loads(line)
+    me, body = message["dest"], message["body"]
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    if body["type"] == "generate":
+        reply["id"] = random.randint(0, 10**6)
+    print(json.dumps({"src": me, "dest": message["src"], "body": reply}), flush=True)
+
 # %% name="unique-ids-check" tags=["check"] points=3 title="No id repeats, even after a restart"
 dslab_lesson.judge_program("unique-ids", ids, dslab_lesson.trials.IDS, minutes=15)
 
@@ -343,8 +355,8 @@ Lab(cluster(once, "broadcast", rate=8, seconds=1), until=11_200, start=167, titl
 # ### Exercise: broadcast despite partitions (25 minutes)
 #
 # Write a server that handles `broadcast` and `read`. During a partition, messages between some servers are lost, in one
-# or both directions. A partition may last for minutes, but it eventually heals. All other messages arrive, and no
-# server crashes.
+# or both directions. A partition may last for minutes, but it eventually heals. All other messages arrive, although
+# they may be slow, and no server crashes.
 #
 # - Reply to each request within a second, even during a partition.
 # - A read returns only values that were broadcast, and none of them twice.
@@ -676,6 +688,55 @@ def handle(src, body):
 
 def tick():  # runs twice a second
     pass
+
+def clock():
+    while True:
+        time.sleep(0.5)
+        with lock:
+            tick()
+
+threading.Thread(target=clock, daemon=True).start()
+for line in sys.stdin:
+    message = json.loads(line)
+    with lock:
+        handle(message["src"], message["body"])
+
+# %% name="broadcast-anyway-mutant-clears-all" tags=["mutant"] property="when it sent its confirmation"
+# %%program gossip.py
+import json, sys, threading, time
+
+me, others, values = None, [], set()
+lock = threading.Lock()
+unconfirmed = set()
+
+def send(dest, **body):
+    print(json.dumps({"src": me, "dest": dest, "body": body}), flush=True)
+
+def handle(src, body):
+    global me, others
+    kind = body["type"]
+    if kind == "init":
+        me = body["node_id"]
+        others = [name for name in body["node_ids"] if name != me]
+    if kind in ("init", "topology"):
+        send(src, type=kind + "_ok", in_reply_to=body["msg_id"])
+    elif kind == "read":
+        send(src, type="read_ok", in_reply_to=body["msg_id"], messages=sorted(values))
+    elif kind == "broadcast":
+        values.update([body["message"]])
+        unconfirmed.update((other, body["message"]) for other in others)
+        send(src, in_reply_to=body["msg_id"], type="broadcast_ok")
+    else:
+        if kind == "offer":
+            values.update(body["offered"])
+            send(src, type="confirm", offered=body["offered"])
+        else:
+            unconfirmed.difference_update([p for p in unconfirmed if p[0] == src])
+
+def tick():
+    for other in others:
+        if offered := sorted(value for name, value in unconfirmed if name == other):
+            send(other, type="offer", offered=offered)
 
 def clock():
     while True:

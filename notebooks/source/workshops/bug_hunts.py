@@ -221,6 +221,15 @@ class RepairedLedger(Ledger):
         self.busy = False
         super().on_debit(sender, m)
 
+# %% name="bank-repair-mutant-empty-account" tags=["mutant"] property="second `Debit`"
+class RepairedLedger(Ledger):
+    """Skips the test when the balance is 0, because Python takes 0 for false."""
+    def on_debit(self, sender, debit):
+        if self.balance and debit.amount > self.balance:
+            self.send(sender, Outcome("refused", debit.client, debit.number))
+        else:
+            super().on_debit(sender, debit)
+
 # %% name="bank-repair-check" tags=["check"] points=1 title="The bank pays what the account covers, and no more"
 # dslab: replies required
 dslab_bank.judge_repair("bank-repair", RepairedLedger, minutes=8)
@@ -562,6 +571,16 @@ def reads_see_writes(history):
         if kind == "read" and value not in (written or ["not found"]):
             return "nobody wrote that"
 
+# %% name="handover-property-mutant-empty-value" tags=["mutant"] property="empty value from a key"
+def reads_see_writes(history):
+    """Takes an empty value for a key that nobody has written."""
+    latest = {}
+    for kind, key, value in history:
+        if kind == "write":
+            latest[key] = value
+        elif value != (latest.get(key) or "not found"):
+            return f"the client read {key} and got {value!r}, which is not its latest value"
+
 # %% name="handover-property-check" tags=["check"] points=1 title="The property tells good histories from bad ones"
 dslab_store.judge_property("handover-property", reads_see_writes, minutes=5)
 
@@ -856,6 +875,27 @@ class RepairedDns(Dns):
     def on_clean(self, sender, m):
         super().on_clean(sender, m)
         self.active = m.plan
+
+# %% name="address-repair-mutant-one-updater" tags=["mutant"] property="Each update takes effect"
+class RepairedDns(Dns):
+    """Ignores one of the updaters, so every second plan never becomes active."""
+    def on_apply(self, sender, m):
+        if sender == "u1":
+            super().on_apply(sender, m)
+
+# %% name="address-repair-mutant-last-plan" tags=["mutant"] property="Each update takes effect"
+class RepairedDns(Dns):
+    """Applies only the last plan, so the run ends well although four updates were lost."""
+    def on_apply(self, sender, m):
+        if m.plan == 5:
+            super().on_apply(sender, m)
+
+# %% name="address-repair-mutant-no-gaps" tags=["mutant"] property="not just plan 5"
+class RepairedDns(Dns):
+    """Accepts only the next plan in order, so one late plan stops all further updates."""
+    def on_apply(self, sender, m):
+        if self.active in (None, m.plan - 1):
+            super().on_apply(sender, m)
 
 # %% name="address-repair-check" tags=["check"] points=1 title="The name keeps its address, and old plans are deleted"
 dslab_directory.judge_repair("address-repair", RepairedDns, minutes=8)

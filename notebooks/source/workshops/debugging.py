@@ -121,6 +121,31 @@ class Office(seats.Office):
         else:
             super().on_approved(sender, m)
 
+# %% name="sold-twice-mutant-frees-all" tags=["mutant"] property="Which seats does your office free"
+class Office(Node):
+    """Frees every unsold seat when a card is declined, even one that another client is waiting for."""
+    def on_start(self):
+        self.holder = {"A": None, "B": None, "C": None}
+        self.tickets = {}
+
+    def on_client_request(self, sender, m):
+        seat = m.command
+        if self.holder[seat] in (None, sender):
+            self.holder[seat] = sender
+            self.send("bank", CheckCard(sender, m.number, seat))
+        else:
+            self.send(sender, ClientReply(m.number, True, "taken"))
+
+    def on_approved(self, sender, m):
+        self.tickets[m.client] = m.seat
+        self.send(m.client, ClientReply(m.number, True, "booked"))
+
+    def on_declined(self, sender, m):
+        if self.holder[m.seat] == m.client:
+            for seat in set(self.holder) - set(self.tickets.values()):
+                self.holder[seat] = None
+        self.send(m.client, ClientReply(m.number, True, "declined"))
+
 # %% name="sold-twice-check" tags=["check"] points=2 title="Each seat is sold once, and to the right client"
 import dslab.lessons.debugging.judge
 

@@ -224,6 +224,28 @@ class EchoServer(flooding.Server):
         super().on_wave(sender, m)
         self.broadcast(Wave())
 
+# %% name="build-a-tree-mutant-timer" tags=["mutant"] property="takes 99 seconds"
+class EchoServer(flooding.Server):
+    """Lets the root wait for five seconds, although a message may take longer."""
+    def on_start(self):
+        super().on_start()
+        self.done = False
+        self.heard = 0
+        self.set_timer("wait", after=5000)
+
+    def on_wave(self, sender, m):
+        super().on_wave(sender, m)
+        self.on_echo(sender, m)
+
+    def on_echo(self, sender, m):
+        self.heard += 1
+        if self.heard == len(self.peers):
+            if self.parent != self.id:
+                self.send(self.parent, Echo())
+
+    def on_wait_timeout(self):
+        self.done = self.parent == self.id
+
 # %% name="build-a-tree-check" tags=["check"] points=3 title="The root learns when the tree is complete"
 import dslab
 dslab.judge_tree("build-a-tree", EchoServer, dslab.flooding.cluster,

@@ -468,6 +468,12 @@ def may_come_next(operation, remaining):
 def may_come_next(operation, remaining):
     return all((other["completed"] or other["invoked"]) >= operation["invoked"] for other in remaining)
 
+# %% name="history-next-mutant-time-zero" tags=["mutant"] property="'completed': 0"
+def may_come_next(operation, remaining):
+    """Takes a reply at time 0 for no reply."""
+    ends = [other["completed"] for other in remaining if other["completed"]]
+    return all(end >= operation["invoked"] for end in ends)
+
 # %% name="history-next-check" tags=["check"] points=3 title="A checker with this rule is right"
 import builtins
 import dslab

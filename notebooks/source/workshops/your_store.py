@@ -872,6 +872,30 @@ class ShardedStore(kv_store.shards.ShardService, Raft):
             if client not in self.sessions or number > self.sessions[client][0]:
                 self.sessions[client] = (number, result)
 
+# %% name="move-shards-mutant-only-true-results" tags=["mutant"] property="saved result is None"
+class ShardedStore(kv_store.shards.ShardService, Raft):
+    """Leaves a row behind if its result is None or False, and so forgets that client's number."""
+    def run(self, entry):
+        shard = shard_of(entry.command)
+        if shard is not None and shard not in self.shards:
+            return WRONG_GROUP
+        return super().run(entry)
+
+    def give(self, shard):
+        self.shards.remove(shard)
+        values = {key: value for key, value in self.store.items() if shard_of(key) == shard}
+        self.store = {key: value for key, value in self.store.items() if key not in values}
+        return Parcel(shard, values, self.sessions)
+
+    def take(self, parcel):
+        self.shards.append(parcel.shard)
+        self.store.update(parcel.store)
+        for client, (number, result) in parcel.replies.items():
+            if not result:
+                continue
+            if client not in self.sessions or number > self.sessions[client][0]:
+                self.sessions[client] = (number, result)
+
 # %% name="move-shards-check" tags=["check"] points=6 title="The results stay linearizable while shards move"
 import builtins
 import dslab.lessons.raft.stores

@@ -437,6 +437,39 @@ class MyStub(rpc.Stub):
             self.open = False
             self.finish("DEADLINE_EXCEEDED")
 
+# %% name="write-a-stub-mutant-old-reply-stops-retries" tags=["mutant"] property="done to your timers"
+class MyStub(rpc.Stub):
+    """Stops retrying when an earlier call's reply arrives."""
+    durable = {"calls": 0}
+
+    def on_start(self):
+        self.pending = None
+
+    def on_call(self, sender, m):
+        self.calls += 1
+        self.pending = m.command
+        self.set_timer("deadline", after=m.timeout)
+        self.on_retry_timeout()
+
+    def on_reply(self, sender, m):
+        if m.number != self.calls:
+            self.cancel_timer("retry")
+        if self.pending is not None and m.number == self.calls and m.status != "UNAVAILABLE":
+            self.close(m.status, m.result)
+
+    def on_retry_timeout(self):
+        self.send("n1", Request(self.calls, self.pending))
+        self.set_timer("retry", after=300)
+
+    def on_deadline_timeout(self):
+        self.close("DEADLINE_EXCEEDED", None)
+
+    def close(self, code, value):
+        self.pending = None
+        for timer in ("retry", "deadline"):
+            self.cancel_timer(timer)
+        self.finish(code, value)
+
 # %% name="write-a-stub-check" tags=["check"] points=2 title="Ends each call once, with the server's status code"
 import dslab
 

@@ -348,6 +348,29 @@ class BoundedClock(ntp.IntervalClient):
         latest = min(t2 + (self.now - t1) / (1 - self.drift) for t1, t2, t3, t4 in self.samples)
         return earliest, latest
 
+# %% name="bound-the-clock-mutant-time-zero" tags=["mutant"] property="started at 0"
+class BoundedClock(ntp.IntervalClient):
+    """Ignores the reply to a query that it sent when its clock showed 0."""
+    def on_start(self):
+        super().on_start()
+        self.samples = []
+        self.on_ask_timeout()
+
+    def on_ask_timeout(self):
+        self.send("server", Query(self.now))
+        self.set_timer("ask", after=500)
+
+    def on_reply(self, sender, m):
+        if m.t1:
+            self.samples.append((m.t1, m.t2, m.t3, self.now))
+
+    def interval(self):
+        if not self.samples:
+            return None
+        earliest = max(t3 + (self.now - t4) / (1 + self.drift) for t1, t2, t3, t4 in self.samples)
+        latest = min(t2 + (self.now - t1) / (1 - self.drift) for t1, t2, t3, t4 in self.samples)
+        return earliest, latest
+
 # %% name="bound-the-clock-check" tags=["check"] points=3 title="Contains the true time despite lost and late replies"
 import dslab
 

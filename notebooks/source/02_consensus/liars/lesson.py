@@ -150,6 +150,11 @@ def quorum(n, f):
 def quorum(n, f):
     return 3 * f + 1
 
+# %% name="byzantine-quorum-mutant-no-faults" tags=["mutant"] property="up to 0 can be Byzantine"
+def quorum(n, f):
+    """Lets one server decide if nobody lies, although two quorums must still share a server."""
+    return (n + f) // 2 + 1 if f else 1
+
 # %% name="byzantine-quorum-check" tags=["check"] points=3 title="Byzantine servers can neither split the others nor stop them"
 import dslab
 

@@ -100,7 +100,7 @@ herd.count_wake_ups(clients=100)
 # - The client with the lowest number holds the lock.
 # - A waiting client watches only the node immediately before its own and does not poll. However, if its watch has not
 #   fired for five seconds, it may read the line again.
-# - That node may disappear just before the watch is set, in which case the client proceeds immediately.
+# - That node may disappear just before the watch is set, in which case the client reads the line again at once.
 # - The holder may crash, and so may a waiting client. A crashed client must not block the line.
 # - Delete your node at the end, even if the job raises an exception.
 #

@@ -353,6 +353,16 @@ def count_orders(consumer, db):
         db.put({name: db.get(name, 0) + 1})
         consumer.commit(got)
 
+# %% name="count-once-mutant-offset-zero" tags=["mutant"] property="at offset 0"
+def count_orders(consumer, db):
+    """Takes the stored offset 0 for no offset, so it can count the first order of a partition twice."""
+    while (got := consumer.poll(1.0)) is not None:
+        name, mark = got.value().decode(), f"last in {got.partition()}"
+        last = db.get(mark, None)
+        if not last or got.offset() > last:
+            db.put({name: db.get(name, 0) + 1, mark: got.offset()})
+        consumer.commit(got, asynchronous=False)
+
 # %% name="count-once-plain" tags=["check"] points=2 title="The counts are right, and the offsets are committed"
 import dslab
 dslab.judge_count("count-once", count_orders, "plain")
