@@ -501,7 +501,7 @@ def changes_class(node):
 @pytest.mark.parametrize(("act", "words"), [
     (assigns_peers, r"n1 in on_flip_timeout: it assigns self\.peers, which belongs to the runtime"),
     (assigns_random, r"it assigns self\.random"),
-    (changes_class, r"it changes Flips\.count, which all nodes would share: keep it in self\.count")])
+    (changes_class, r"it changes Flips\.count, which all nodes share; .* as self\.count")])
 def test_what_is_no_part_of_a_state_may_not_change(act, words):
     """The explorer would forget it."""
     with pytest.raises(NodeError, match=words):

@@ -32,7 +32,8 @@ def test_what_both_searches_say_of_a_cache(answer, passes):
         assert names["sampled"].verdict.name == "every_request_is_answered"
         weaker = System({"store": names["Store"], "cache": names["Repaired"]}, clients=2,
                         always=names["system"].always, eventually=names["system"].after_faults)
-        assert explore(weaker, requests=[names["READ"]]).passed
+        assert explore(weaker, requests=[names["write"](1), names["READ"]]).passed
+        assert not explore(weaker, requests=[names["READ"]]).passed, "no request at all is answered"
         sampled = find_failure(weaker, runs=5)
         assert sampled.result == "inconclusive"
         assert "simply by doing nothing" in sampled.text
