@@ -1,4 +1,4 @@
-"""After *Cancel* in the dialog about a file that has changed on disk, no file command lets the tab overwrite that file."""
+"""No file command of JupyterLab lets a tab overwrite a file that has changed on disk, even after *Cancel*."""
 
 import os
 import uuid
