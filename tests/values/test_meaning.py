@@ -239,7 +239,7 @@ class Helper:
     def note(self):
         self.notes.append(1)
 class Server(Node):
-    NAMES, table = ["a"], None
+    NAMES, table, count = ["a"], None, 0
     def on_start(self):
         self.limits, self.settings = LIMITS, SETTINGS
         self.set_timer("go", after=LIMITS["retry"][0] + len(self.NAMES))
@@ -255,6 +255,7 @@ def test_a_constant_that_nobody_changes_is_no_shared_state(verdict):
 @pytest.mark.parametrize(("change", "words"), [("LIMITS['retry'].append(1)", "the global 'LIMITS'"),
                                                ("SETTINGS.pause += 1", "the global 'SETTINGS'"),
                                                ("self.NAMES.pop()", "Server.NAMES"),
+                                               ("Server.count += 1", "Server.count"),
                                                ("Helper().note()", "Helper.notes")])
 def test_changing_one_is_refused_in_the_handler_that_does_it(verdict, change, words):
     with pytest.raises(DslabError, match=f"in on_go_timeout.*it changes {words}, which all nodes share"):

@@ -45,8 +45,7 @@ def find_failure(
     To pass, a system must never fail, and must reach each `eventually` goal in some run and each `after_faults` goal in
     every run. A failure does not count if it needs a fault that the protocol's assumptions rule out, such as a lost
     disk. The result is "inconclusive" if a request is never answered, although there was no fault or the faults have
-    ended. A system that is silent by design says so in its `replies`. A search for `after_faults` goals under crashes
-    is also inconclusive if the system has no `tolerates` and dslab cannot derive it.
+    ended, or if `tolerates` is needed but unknown. A system that is silent by design says so in its `replies`.
 
     Args:
         system: the system to run, with its properties. A course protocol's standard properties are added. For a program
