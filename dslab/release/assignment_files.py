@@ -7,6 +7,7 @@ from pathlib import Path
 
 from dslab.common.outputs import record_of
 from dslab.common.public_list import (
+    COURSE_FILES,
     HIDDEN,
     files_below,
     find_listed,
@@ -58,7 +59,12 @@ def dead_links(path: Path, files: Files) -> set[str]:
             return None
         return path.parent / name if name in find_listed(path.parent, [name]).files else None
 
-    targets = [target for name, data in files.items() for target in links_in_file(name, data)]
+    targets = []
+    for name, data in files.items():
+        for target in links_in_file(name, data):
+            # The course's pages link to each other, so following them would add all of them to a single assignment.
+            if not all(COURSE_FILES.fullmatch(f"notebooks/{page}") for page in (name, target)):
+                targets.append(target)
     return with_linked_files(targets, find_unlisted)
 
 

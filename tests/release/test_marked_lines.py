@@ -9,6 +9,7 @@ from dslab.grading.reading.assignment import read_instructors
 from dslab.grading.reading.named_files import named_only_by_checks
 from dslab.grading.reading.unlisted_files import checked_beside
 from dslab.release import assignment
+from dslab.release.assignment_files import dead_links
 from dslab.release.files import CourseError
 from dslab.release.selection.safety_net import why_refused
 from tests.authoring.test_hidden_files import write_course
@@ -195,3 +196,10 @@ def test_the_lines_of_one_refusal_are_enough_and_have_no_mark(tmp_path, capsys, 
     assert lines.split() == ["data/numbers.txt", "guide.md", "map.png"]
     put(tmp_path, {"lab.public.txt": lines})
     assert assignment.main([str(lab), "--out", str(tmp_path / "out")]) == 0
+
+
+def test_a_page_of_the_course_needs_no_line_for_the_other_pages(tmp_path):
+    put(tmp_path, {"revision.md": "", "mine.md": ""})
+    page = b"[sheet](revision.md) [mine](mine.md)"
+    assert dead_links(tmp_path / "lab.ipynb", {"studying.md": page}) == {"mine.md"}
+    assert dead_links(tmp_path / "lab.ipynb", {"guide.md": page}) == {"mine.md", "revision.md"}
