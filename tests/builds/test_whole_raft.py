@@ -82,3 +82,11 @@ def test_a_late_copy_that_lowers_the_noted_number_loses_the_retries(monkeypatch)
     lowers = runs + "            self.sessions[client] = number, self.sessions[client][1]\n"
     with pytest.raises(CheckFailed, match="Linearizable"):
         check_step("whole-raft", load(edited("model", (runs, lowers))), "retries")
+
+
+@pytest.mark.slow
+def test_a_swap_that_takes_an_empty_string_for_no_value_loses_the_first_step(monkeypatch):
+    monkeypatch.setenv(HIDDEN_CHECK, "1")
+    careless = edited("model", ("and old != expected", "and (old or None) != expected"))
+    with pytest.raises(CheckFailed, match="Linearizable"):
+        check_step("whole-raft", load(careless), "no faults")

@@ -64,3 +64,15 @@ def test_zero_must_be_broadcast_too(tmp_path):
     program = build(read_cell(model.replace("if name == other", "if name == other and value")), tmp_path)
     with pytest.raises(CheckFailed, match="Which messages carry this value"):
         judge.judge_program("broadcast-anyway", program, trials.BROADCAST)
+
+
+@virtual
+@pytest.mark.slow
+def test_a_confirmation_may_clear_everything_if_it_answers_for_everything(tmp_path):
+    """This server offers all its values, and forgets its debts only when a peer confirms all of them."""
+    cells = read_source(NOTEBOOKS / "source" / "workshops" / "any_language.py").cells
+    hasty = next(cell.text for cell in cells if cell.name == "broadcast-anyway-mutant-clears-all")
+    careful = hasty.replace("offered=offered)", "offered=sorted(values))")
+    careful = careful.replace("if p[0] == src]", 'if p[0] == src and values <= set(body["offered"])]')
+    program = build(read_cell(careful), tmp_path)
+    assert "right" in judge.judge_program("broadcast-anyway", program, trials.BROADCAST)
