@@ -103,6 +103,8 @@ def design_of(folder: Place) -> tuple[str, tuple[str, ...]]:
         design = decode(data)
     except UnicodeError:
         return "", ("The written half was not read: design.md is not a text file; save it as UTF-8 text.",)
+    except ModuleNotFoundError:  # a hub gives students no chardet
+        return "", ("The written half was not read: design.md is not in UTF-8; save it as UTF-8 text.",)
     if design.encoding.startswith("utf-8"):
         return _lines(design.text), ()
     return _lines(design.text), ("design.md is not UTF-8 text, so some characters may look odd.",)

@@ -84,6 +84,8 @@ def test_the_written_half_may_be_long_and_in_another_encoding(tmp_path, encoding
 def test_a_student_needs_no_chardet_for_a_written_half_in_utf_8(tmp_path, monkeypatch):
     monkeypatch.setitem(sys.modules, "chardet", None)
     assert read_team(write(tmp_path, FILES | {"design.md": "Größe".encode()})).design == "Größe"
+    team = read_team(write(tmp_path, FILES | {"design.md": "Größe".encode("cp1252")}))
+    assert team.design == "" and "save it as UTF-8" in team.notes[0]
 
 
 def test_a_written_half_that_is_no_text_does_not_stop_the_judging(tmp_path):
