@@ -95,11 +95,6 @@ HISTORIES = [
         [_WRITE, ("read", "x", "1"), ("read", "x", MISSING), ("read", "x", "1")],
         "Does your function judge every read?",
     ),
-    (
-        "The client writes an empty value and reads it.",
-        [("write", "x", ""), ("read", "x", "")],
-        "How does your function tell an empty value from a key that nobody has written?",
-    ),
     ("No operation has finished yet.", [], "Has anything gone wrong so far?"),
 ]
 

@@ -165,7 +165,7 @@ def _draw_steps(random: Random) -> tuple[list[_Step]]:
         elif random.random() < 0.5:
             steps.append(_Step(replica, "delete", key))
         else:
-            steps.append(_Step(replica, "write", key, random.choice(("0", "", "12"))))
+            steps.append(_Step(replica, "write", key, random.choice(("0", "3", "12"))))
     return (steps,)
 
 

@@ -69,23 +69,11 @@ CASES = (
     _case("similar-names", 'c11 sent "add 5". Then c1 sent "add 1" eleven times. No message was lost.',
           [_add(0, "c11", 5), *(_add(150, "c1", 1) for _ in range(11))],
           "Which keys do request 1 of c11 and request 11 of c1 have in your table?", clients=11),
-    _case("reply-zero", 'The counter started at 0. c1 sent "add 0", and the reply was lost. Then c2 sent "add 1", and '
-                        "c1 sent its request again.",
-          [_add(0, "c1", 0), *_REPLY_LOST[len(ADD):], _add(150, "c2", 1)],
-          "The first reply to c1 was 0. How does your server tell a stored 0 from a missing reply?", clients=2),
 )
-
-
-def _first_value(case: Case) -> int:
-    """Returns the counter's first value. The counter only grows, so a reply of 0 needs one that starts there."""
-    return 0 if case.name == "reply-zero" else protocol.START
 
 
 def system(server: type[Node], case: Case) -> System:
     """The student's server with the clients of a case."""
-    if _first_value(case) != protocol.START:
-        durable = {**server.durable, "counter": _first_value(case)}
-        server = type(server.__name__, (server,), {"durable": durable, "__module__": server.__module__})
     return protocol.cluster(server=server, clients=case.clients)
 
 
@@ -104,7 +92,7 @@ def random_case(seed: int) -> Case:
 
 def judge(case: Case, trace: Trace) -> list[str]:
     """What was expected, what the server did, and a question; nothing if the run is right."""
-    total, results = _first_value(case), {}
+    total, results = protocol.START, {}
     for event in trace.events:
         if event.kind == "deliver" and event.node == "n1":
             m = trace.messages[event.message or 0]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import partial
+from itertools import product
 from typing import Any
 
 from dslab.protocols.as_code import keywords
@@ -16,8 +17,9 @@ from . import protocol as pbft
 
 
 def _small_clusters() -> Iterator[tuple[Any, ...]]:
-    for n in range(4, 17):
-        for f in range((n + 2) // 3):
+    # Clusters without a Byzantine server come last, because a student learns more from the usual ones.
+    for has_byzantine, n in product((True, False), range(4, 17)):
+        for f in range(1, (n + 2) // 3) if has_byzantine else [0]:
             unsafe = {size: "How many servers must two such quorums share? Can all of those be Byzantine?"
                       for size in range(n) if 2 * size - n <= f}
             stuck = dict.fromkeys(range(n - f + 1, n + 1), "How many servers answer if all Byzantine ones are silent?")

@@ -309,14 +309,6 @@ SMALLER_VALUE = SAME_COUNT._replace(
     schedule=[_asks(10, "c1", "x=3", "n1"), *SAME_COUNT.schedule[1:]],
 )
 
-EMPTY_VALUE = LATE_REPLICA._replace(
-    name="empty-value",
-    shows="All replicas hold x=1. Then c1 writes an empty value, which does not reach n3 in time. c2 reads at n3.",
-    schedule=[_asks(10, "c1", "x=1", "n1"), _asks(110, "c1", "x=", "n1"), *_slow(125, "n1", "n3"),
-              _asks(200, "c2", "x", "n3")],
-    question="An empty value is a value too. What decides which answer is the newest?",
-)
-
 
 def _barely_overlapping(nodes: int) -> Case:
     """Returns a case in which only R replicas can answer a read, and only the slowest has the newest value."""
@@ -333,7 +325,7 @@ def _barely_overlapping(nodes: int) -> Case:
 
 
 READ = (READ_BACK, LATE_REPLICA, OLD_ANSWER_LAST, SEVEN, TWO_LEFT, SAME_COUNT, TENTH, ONE_DOWN, SMALLER_NAME,
-        SMALLER_VALUE, EMPTY_VALUE)
+        SMALLER_VALUE)
 
 # These and BARELY_STORED are not in READ and WRITE, because the tasks in older notebooks allow needless waiting.
 BARELY_READ = tuple(map(_barely_overlapping, (2, 4, 6)))
@@ -497,17 +489,8 @@ TWO_OF_SIX = _case(
     question="Four replicas have answered c2's read. How many of them hold x=1, and how many must hold it?",
 )
 
-HALF_EMPTIED = HALF_WRITTEN._replace(
-    name="half-emptied",
-    shows="All replicas hold x=0. A write of an empty value has reached only n1. c2 reads at n1, and later c3 reads at "
-          "n2.",
-    schedule=[action | {"command": "x="} if action.get("command") == "x=1" else action
-              for action in HALF_WRITTEN.schedule],
-    question="An empty value is a value too. Which replicas hold it when c2 gets its reply?",
-)
-
 REPAIR = (READ_BACK, AT_ONCE, HALF_WRITTEN, AGREED, FIVE_HALF_WRITTEN, MEANWHILE, SAME_COUNT, ONE_NUMBER,
-          OLD_VALUE_AGAIN, READER_LACKS_IT, ONE_DOWN, TWO_OF_SIX, HALF_EMPTIED)
+          OLD_VALUE_AGAIN, READER_LACKS_IT, ONE_DOWN, TWO_OF_SIX)
 
 # ---- step 4: restart
 

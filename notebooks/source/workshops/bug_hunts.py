@@ -571,16 +571,6 @@ def reads_see_writes(history):
         if kind == "read" and value not in (written or ["not found"]):
             return "nobody wrote that"
 
-# %% name="handover-property-mutant-empty-value" tags=["mutant"] property="empty value from a key"
-def reads_see_writes(history):
-    """Takes an empty value for a key that nobody has written."""
-    latest = {}
-    for kind, key, value in history:
-        if kind == "write":
-            latest[key] = value
-        elif value != (latest.get(key) or "not found"):
-            return f"the client read {key} and got {value!r}, which is not its latest value"
-
 # %% name="handover-property-check" tags=["check"] points=1 title="The property tells good histories from bad ones"
 dslab_store.judge_property("handover-property", reads_see_writes, minutes=5)
 

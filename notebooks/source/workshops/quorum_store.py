@@ -742,17 +742,6 @@ class Repairing(quorum.steps.Repaired):
         if self.is_stored(read["acks"]):
             self.finish(name)
 
-# %% name="quorum-repair-mutant-empty-value" tags=["mutant"] property="An empty value is a value too"
-class Repairing(Reading):
-    """Does not write back an empty value."""
-    def found(self, name):
-        read = self.operation(name)
-        read["acks"] = [one for one, answer in read["answers"].items() if answer[0] == read["version"]]
-        if not read["value"] or self.is_stored(read["acks"]):
-            return self.finish(name)
-        read["repairs"] = [one for one in read["asked"] if one not in read["acks"]]
-        self.put(name)
-
 # %% name="quorum-repair-check" tags=["check"] points=5 title="The store is linearizable"
 import builtins
 import dslab

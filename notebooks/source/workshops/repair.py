@@ -311,7 +311,7 @@ Lab(cases.groceries(cases.Forgetful, keep=1_000), schedule=cases.away(away), unt
 #
 # Write a store in which the newest change to each key wins, whether it is a write or a delete. Keep tombstones forever.
 # `store` is a dictionary that maps each key to `[version, value]`, such as `{"tea": [11, "3"]}`. A newer change has a
-# larger version, and no two changes have the same version. A value is a string, which may be empty.
+# larger version, and no two changes have the same version.
 #
 # - `delete` returns the store after a client has deleted `key`, and `version` is the version of this delete. The
 #   replica may have missed earlier writes to the key.
@@ -421,22 +421,6 @@ class MyStore(delete_steps.Store):
 
     def read(self, store, key):
         return store.get(key, [0, None])[1]
-
-# %% name="remember-deletes-mutant-empty-value" tags=["mutant"] property="=''"
-class MyStore(delete_steps.Store):
-    """Reads an empty value as if the key had been deleted."""
-    def delete(self, store, key, version):
-        store[key] = [version, None]
-        return store
-
-    def merge(self, store, other):
-        for key, entry in other.items():
-            if key not in store or entry[0] > store[key][0]:
-                store[key] = entry
-        return store
-
-    def read(self, store, key):
-        return (store[key][1] or None) if key in store else None
 
 # %% name="remember-deletes-check" tags=["check"] points=4 title="The newest write or delete counts"
 import dslab.protocols.anti_entropy.delete_steps

@@ -202,18 +202,6 @@ class RememberingServer(lost_requests.Server):
             self.replies[sender, m.number] = self.run(m.command)
         self.send(sender, Reply(m.number, self.counter))
 
-# %% name="remember-replies-mutant-zero" tags=["mutant"] property="stored 0"
-class RememberingServer(lost_requests.Server):
-    """Takes the stored reply 0 for no reply, and runs that request again."""
-    def on_start(self):
-        self.replies = {}
-
-    def on_request(self, sender, m):
-        asked = (sender, m.number)
-        if not self.replies.get(asked):
-            self.replies[asked] = self.run(m.command)
-        self.send(sender, Reply(m.number, self.replies[asked]))
-
 # %% name="remember-replies-check" tags=["check"] points=4 title="Runs each request once and replies to a retry"
 import dslab
 

@@ -220,14 +220,6 @@ class Reading(quorum.steps.Read):
         if len(answers) >= self.R:
             return max(answers.values(), key=lambda answer: (answer[0][0], answer[1] or ""))
 
-# %% name="quorum-read-mutant-empty-loses" tags=["mutant"] property="An empty value is a value too"
-class Reading(Writing):
-    """Prefers any value to an empty one, even if the empty one is newer."""
-    def newest(self, answers):
-        if len(answers) < self.R:
-            return None
-        return max(answers.values(), key=lambda held: (bool(held[1]), held[0]))
-
 # %% name="quorum-read-check" tags=["check"] points=3 title="Reads find every finished write"
 import builtins
 import dslab
