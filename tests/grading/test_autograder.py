@@ -14,10 +14,11 @@ from zipfile import ZipFile
 import pytest
 
 from dslab.common.places import ROOT
-from dslab.grading import autograder, autograder_zip
+from dslab.grading import autograder
 from dslab.grading.reading.assignment import read_assignment
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.grading.running.executors import ClassroomError
+from dslab.release import autograder_zip
 from dslab.sandbox import confinement, landlock
 from tests.grading.assignments import sheet
 
@@ -183,3 +184,12 @@ def test_a_required_exercise_with_a_real_program_is_refused(built):
 def test_the_students_copy_is_refused(tmp_path, capsys):
     assert autograder_zip.main([str(ROOT / "notebooks/02-consensus.ipynb"), "--out", str(tmp_path / "hw.zip")]) == 2
     assert "student version" in capsys.readouterr().err
+
+
+def test_no_zip_is_written_if_an_answer_could_read_a_secret(tmp_path, capsys):
+    (tmp_path / "hw.ipynb").write_text(notebook())
+    (tmp_path / "hw.public.txt").write_text("case.txt\n")
+    (tmp_path / "case.txt").write_text("4711")
+    assert autograder_zip.main([str(tmp_path / "hw.ipynb"), "--out", str(tmp_path / "hw.zip")]) == 2
+    assert "case.txt" in capsys.readouterr().err
+    assert not (tmp_path / "hw.zip").exists()

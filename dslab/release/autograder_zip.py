@@ -17,6 +17,7 @@ from dslab.grading.reading.assignment import read_assignment, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, json_of, read_bytes
 from dslab.grading.reading.unlisted_files import checked_beside
+from dslab.release.assignment import secrets_in_listed_files
 
 _MARK = b"An autograder written by dslab"
 
@@ -30,6 +31,8 @@ def _archive(notebook: Path, timeout: float) -> bytes:
         command = command_line("build --instructor FOLDER")
         raise HandInError(f"this is the student version: pass the notebook created by `{command}`")
     beside = checked_beside(notebook, source).copy_for(notebook.name)
+    if faults := secrets_in_listed_files(notebook):  # an answer can print any listed file into its preview
+        raise HandInError("\n  ".join(["students' answers could read these files:", *faults]))
     files = {f"assignment/{name}": data for name, data in beside.items()}
     standard = with_usual_marks(json_of(read_bytes(notebook)), changed_marks(notebook))
     files[f"assignment/{notebook.stem}.ipynb"] = json.dumps(standard).encode()
