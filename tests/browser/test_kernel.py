@@ -7,6 +7,7 @@ import re
 import signal
 
 import pytest
+from nbformat.v4 import new_markdown_cell
 from playwright.sync_api import Locator, Page
 
 from .assertions import expect
@@ -173,8 +174,8 @@ def test_the_common_program_reaches_a_lab_with_a_busy_kernel_and_after_a_reload(
 
 @pytest.mark.own_page
 def test_after_a_restart_run_says_what_is_lost_and_asks_nothing(page: Page, write_notebook, run_notebook):
-    """It runs its own cell, although another one is being edited."""
-    write_notebook("afresh.ipynb", IMPORTS, "Lab(raft.cluster(3))", "# another cell")
+    """It runs its own cell, although another one is being edited. A text cell makes JupyterLab doubt command links."""
+    write_notebook("afresh.ipynb", IMPORTS, "Lab(raft.cluster(3))", "# another cell", new_markdown_cell("Text"))
     run_notebook("afresh.ipynb")
     lab = page.locator(".dslab-lab")
     crash(lab, "n1")

@@ -174,7 +174,7 @@ def test_a_slow_save_does_not_postpone_the_next(playwright, publish, tmp_path):
         page.evaluate(HOLD, FIRST)
         page.evaluate(TYPE, "# saved slowly")
         page.evaluate(UNTIL_A_SAVE_WAITS)
-        page.clock.fast_forward("01:00:00")
+        page.clock.set_system_time(page.evaluate("Date.now() / 1000") + 3600)
         page.evaluate("() => window.release()")
         page.wait_for_function(IS_SAVED)
         page.evaluate(HOLD, FIRST)          # which is granted once the saves that were waiting have ended
