@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from math import ceil
-from types import CodeType
+from types import CodeType, GeneratorType
 from typing import Any, NamedTuple
 
 from dslab.sim import ScheduleError, Trace, Violation, World
@@ -341,11 +341,18 @@ def sentence_of(prop: Callable[..., Any]) -> str:
 
 
 def outcome_of(prop: Callable[..., Any], always: bool, found: Any) -> tuple[str, Violation | None] | None:
-    """What it means that a safety property (`always`) or a goal has returned this, or None while nothing is decided."""
+    """What it means that a safety property (`always`) or a goal has returned this, or None while nothing is decided.
+
+    Raises:
+        NotRecorded: a goal has returned truth values that it has yet to combine, which Python takes for true.
+    """
     if always:
         if found is None or found is True:
             return None
         return _broken(prop, found)
+    if isinstance(found, GeneratorType) or (type(found) in (list, tuple) and any(item is False for item in found)):
+        raise NotRecorded(f"it returns a {type(found).__name__}, which counts as true whatever it contains; make it "
+                          "return True or False, for example with all(...) or any(...)")
     return None if _says_no(found) else (REACHED, None)
 
 

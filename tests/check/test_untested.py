@@ -2,7 +2,20 @@
 
 import pytest
 
-from dslab import Case, ClientReply, Node, System, at, explore, find_failure, judge_search, linearizable, raft
+from dslab import (
+    Case,
+    ClientReply,
+    Node,
+    System,
+    at,
+    check_trace,
+    explore,
+    find_failure,
+    judge_search,
+    linearizable,
+    raft,
+    simulate,
+)
 from dslab.check.emptiness import take_notes
 from dslab.check.exercises.answers import verify
 from dslab.check.grading_mode import GRADING
@@ -148,3 +161,18 @@ def test_a_server_may_not_have_the_name_of_a_client(servers):
     with pytest.raises(ScheduleError, match="c2 is the name of a client; give that server another name"):
         System(**servers, clients=2)
     assert sorted(System(**servers, clients=1).nodes) == ["c1", "c2", "n1"]
+
+
+@pytest.mark.parametrize(
+    ("returned", "status"),
+    [
+        ([False, False], "not evaluable"),
+        ((False, "not yet"), "not evaluable"),
+        ((x for x in ()), "not evaluable"),
+        (["n1"], "reached"),
+    ],
+)
+def test_truth_values_that_a_goal_has_not_combined_do_not_reach_it(returned, status):
+    trace = simulate(raft.cluster(3), seed=1, until=10)
+    [verdict] = check_trace(trace, eventually=[lambda world: returned])
+    assert verdict.status == status
