@@ -14,7 +14,7 @@ from .missed_faults import missed_faults
 
 MOST_REASONS = 5  # of one cell
 
-END_IN_A_VERDICT = "End the check with an `assert` or a number of points"
+END_IN_A_VERDICT = "End the check with an `assert`"
 
 _reasons: list[str] = []  # of the cell that is being graded
 _endings: list[Ending] = []  # of the same

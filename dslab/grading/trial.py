@@ -16,7 +16,7 @@ from dslab.grading.scoring.always_true import always_true
 from dslab.grading.scoring.own_exercises import PROVED as PROVED
 from dslab.grading.scoring.own_exercises import fingerprints as fingerprints
 from dslab.grading.scoring.own_exercises import unproved as unproved
-from dslab.grading.scoring.unheeded_results import unheeded_results
+from dslab.grading.scoring.unheeded_results import dropped_results, unheeded_results
 from dslab.marks.assignment import Assignment
 
 
@@ -36,7 +36,7 @@ def faults_in_text(assignment: Assignment, beside: Beside) -> list[str]:
     """Returns a sentence for each check with points that lets wrong answers pass, as far as its text shows."""
     marked = {check.id: check for check in assignment.checks if check.points}
     faults = [f'the check "{name}" {fault}' for name, check in marked.items() if (fault := missing_assert(check))]
-    reasons = always_true(assignment, beside)
+    reasons = always_true(assignment, beside) | dropped_results(assignment, beside)
     return faults + cannot_be_graded({name: reason for name, reason in reasons.items() if name in marked})
 
 

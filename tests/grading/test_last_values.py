@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from dslab.check.exercises.advice import advised
 from dslab.check.exercises.calls import judge_calls
 from dslab.check.exercises.last_value import verdict_of
 from dslab.grading import autograder
@@ -16,6 +17,7 @@ from dslab.grading.reading.support_files import NOTHING
 from dslab.grading.running import worker
 from dslab.grading.scoring.unheeded_results import unheeded_results
 from dslab.grading.self_grade import standing
+from dslab.grading.trial import faults_in_text
 from dslab.marks.holds.value import Final, mark_in
 from dslab.marks.reports import read_results
 from dslab.release import assignment as release
@@ -29,6 +31,8 @@ WORD = "def judge(value):\n    return 'PASS' if value == 4 else 'FAIL'\njudge(f(
 COMPLAINT = "def complaint(value):\n    return None if value == 4 else 'wrong'\ncomplaint(f(3))"
 EXAMPLES = "import doctest\ndoctest.run_docstring_examples('>>> f(3)\\n4', globals())"
 PRINTS = "print('ok' if f(3) == 4 else 'wrong')"
+CATCHES = "try:\n    assert f(3) == 4\nexcept {}:\n    print('FAIL')"
+RUNS_SUITE = "unittest.TextTestRunner(stream=sys.stdout).run(suite)"
 JUDGED = "from dslab.check.exercises.calls import judge_calls\njudge_calls('f', f, [('Three.', (3,), 4)])"
 OPAQUE = "class Report:\n    is_right = f(3) == 4\nReport()"
 IN_PLAIN_CHECK = f"""import dslab
@@ -71,6 +75,7 @@ def test_a_judges_message_is_a_verdict_and_its_text_is_not():
     message = judge_calls("f", lambda n: n + 1, [("Three.", (3,), 4)])
     assert verdict_of(message) is True
     assert verdict_of(str(message)) is None
+    assert verdict_of(advised(message, "Try 0 too.")) is True
 
 
 @pytest.mark.parametrize(
@@ -80,7 +85,11 @@ def test_a_judges_message_is_a_verdict_and_its_text_is_not():
         ("assert f(0)\nexamples('>>> f(3)\\n4', {})", "from doctest import run_docstring_examples as examples", True),
         ("try_it(f)", "import doctest\ndef try_it(f):\n    doctest.run_docstring_examples(f, {})", True),
         ("doctest.testmod()\nprint('done')", "import doctest", True),
-        ("for seed in range(3):\n    dslab.find_failure(f(seed))", "import dslab", True),
+        ("found = dslab.find_failure(f(3))\nprint(found.text)", "import dslab", True),
+        (CATCHES.format("AssertionError"), "", True),
+        (CATCHES.format("(KeyError, Exception)"), "", True),
+        (CATCHES.format("KeyError"), "", False),
+        (CATCHES.format("AssertionError") + "\n    raise", "", False),
         (PRINTS, "", True),
         ("if f(3) != 4:\n    print('wrong')", "", True),
         ("doctest.testmod()", "import doctest", False),
@@ -89,9 +98,36 @@ def test_a_judges_message_is_a_verdict_and_its_text_is_not():
         ("print('Testing f')\nf(3) == 4", "", False),
     ],
 )
-def test_a_result_that_is_only_printed_or_dropped_is_found(test, given, is_unheeded):
+def test_a_result_that_is_only_printed_is_found(test, given, is_unheeded):
     assignment = assignment_of(hand_in_of(sheet(RIGHT, test, given)), "lab")
     assert bool(unheeded_results(assignment, NOTHING)) == is_unheeded
+
+
+@pytest.mark.parametrize(
+    ("test", "given", "cause"),
+    [
+        ("assert (f(3) == 4, 'f(3) should be 4')", "", "asserts a tuple in its line 1"),
+        ("for n in (2, 3):\n    f(n) == n + 1", "", "ignores the result of its line 2"),
+        ("with open('a') as file:\n    f(3) == 4\n    assert f(0)", "", "ignores the result of its line 2"),
+        ("import pytest\ndef test_f():\n    assert f(3) == 4", "", "only defines `test_f`"),
+        ("class Tests(TestCase):\n    def test(self):\n        assert f(3) == 4", "", "only defines `Tests`"),
+        ("for seed in range(3):\n    dslab.find_failure(f(seed))", "", "ignores the result of `find_failure`"),
+        ("found = dslab.explore(f(3))", "", "ignores the result of `explore`"),
+        (f"result = {RUNS_SUITE}", "", "ignores the result of `run`"),
+        (f"result = {RUNS_SUITE}\nassert result.wasSuccessful()", "", ""),
+        (RUNS_SUITE, "", ""),
+        ("assert (f(3), f(4)) == (4, 5)", "", ""),
+        ("with pytest.raises(TypeError):\n    f(3) < 'a'", "", ""),
+        ("try:\n    f(3) < 'a'\nexcept TypeError:\n    pass\nelse:\n    assert False", "", ""),
+        ("def test_f():\n    assert f(3) == 4\ntest_f()", "", ""),
+        ("@run_now\ndef test_f():\n    assert f(3) == 4", "", ""),
+        ("robot.explore(f)\nassert robot.seen == 4", "class Robot:\n    def explore(self, f): ...", ""),
+    ],
+)
+def test_a_failure_that_leaves_no_trace_stops_release_and_grade(test, given, cause):
+    assignment = assignment_of(hand_in_of(sheet(RIGHT, test, given)), "lab")
+    assert [cause in fault for fault in faults_in_text(assignment, NOTHING)] == ([True] if cause else [])
+    assert not unheeded_results(assignment, NOTHING)
 
 
 @pytest.mark.slow
@@ -136,7 +172,9 @@ def test_a_wrong_answer_earns_nothing_if_the_check_gives_a_verdict(tmp_path, tes
 @pytest.mark.slow
 @in_the_grader
 @pytest.mark.parametrize("options", [[], ["--grade-anyway"]])
-@pytest.mark.parametrize("test", [WORD, EXAMPLES, PRINTS, IN_PLAIN_CHECK, "[f(3) == 4]", "f(3) != 4 or None"])
+@pytest.mark.parametrize(
+    "test", [WORD, EXAMPLES, PRINTS, CATCHES.format("Exception"), IN_PLAIN_CHECK, "[f(3) == 4]", "f(3) != 4 or None"]
+)
 def test_a_check_without_a_verdict_passes_only_an_answer_that_it_cannot_tell_from_the_model(tmp_path, test, options):
     assert marks(tmp_path, test, [RIGHT, WRONG], *options) == [10, HELD]
 

@@ -48,7 +48,7 @@ def advised(verdict: str, text: str) -> str:
     advice = f"{ADVICE}\n{text}"
     if is_in_grader():
         given_advice.append(advice)
-    return f"{verdict}\n\n{advice}"
+    return type(verdict)(f"{verdict}\n\n{advice}")  # a judge's message stays one, or the advice would cost points
 
 
 def with_warning(name: str, verdict: str, answers: list[Any]) -> str:
