@@ -25,7 +25,7 @@ _BACKUP = re.compile(
     r".*~|#.*#|\.#.*"  # Emacs and most other editors
     r"|.*\.(sw[nop]|kate-swp|save(\.\d+)?)|.*___jb_(old|tmp)___"  # Vim, Kate, nano and JetBrains
     r"|~\$.*|~.*\.tmp|.*\.(wbk|xlk)|\.~lock\..*"  # Microsoft Office and LibreOffice
-    r"|.*\.(bak|bkp|orig|rej)[-_.\d]*|.*\.(bak|orig)\.\w+|.*-checkpoint\.ipynb",  # merge tools, Jupyter and others
+    r"|.*\.(bak|bkp|orig|rej)[-_.\d]*|.*\.bak\.\w+",  # merge tools and others
     re.IGNORECASE,
 )
 _NOT_IN_A_FOLDER = (HIDDEN, "source", "__pycache__")

@@ -78,11 +78,21 @@ def test_no_line_releases_an_editors_backup(tmp_path, backup):
 
 def test_the_courses_vocabulary_makes_no_backup():
     names = ["primary-backup.md", "backup.py", "backups/log.txt", "original.txt", "c#.md", "copy.py", "save.py"]
+    names += ["Week 3 - Copy on write.md"]
     assert not any(is_backup(name) or why_refused(name, b"text") for name in names)
 
 
 @pytest.mark.parametrize(
-    ("name", "data"), [("a.old", b"a"), ("a - Copy.md", b"a"), ("a-Copy1.md", b"a"), ("a.zip", zipped("a", "a.md~"))]
+    ("name", "data"),
+    [
+        ("a.old", b"a"),
+        ("a - Copy.md", b"a"),
+        ("a-Copy1.md", b"a"),
+        ("a - Copy (2).md", b"a"),
+        ("photo.orig.png", b"a"),
+        ("flink-checkpoint.ipynb", b"a"),
+        ("a.zip", zipped("a", "a.md~")),
+    ],
 )
 def test_the_mark_releases_what_only_looks_like_an_earlier_version(name, data):
     assert why_refused(name, data) and not why_refused(name, data, is_marked=True)
@@ -107,6 +117,7 @@ def test_the_sample_projects_may_go_with_a_notebook():
         ("import reader", "", {"reader.py", "data/in.txt"}),
         ('open("data/in.txt")', "import reader", set()),
         ('open("data/in.txt")', "Read `in.txt` first.", set()),
+        ('names = [f"o{n}" for n in range(3)]', 'DATA = Path("data")', set()),
         ('DATA.glob("*.txt")', 'DATA = Path("data")', set()),
     ],
 )

@@ -82,7 +82,9 @@ def _with_modules(folder: Path, texts: Sequence[str]) -> list[str]:
 
 def _file_names_in(texts: Iterable[str]) -> set[str]:
     """Return the last step of each path or pattern in these texts. One such as `*.txt` singles out no file."""
-    steps = {name.rpartition("/")[2] for text in texts for name in _names_in(text, "")}
+    names = {name for text in texts for name in _names_in(text, "")}
+    # A server's name such as f"n{number}" is no pattern for files, although it would match `nodes.csv`.
+    steps = {name.rpartition("/")[2] for name in names if "*" not in name or _PATTERN.fullmatch(name)}
     return {step for step in steps if not step.startswith("*")}
 
 

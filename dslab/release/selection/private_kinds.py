@@ -69,8 +69,8 @@ _PERSON = re.compile(rb"(e ?)?mail( add?resse?)?|adresse de courriel|user ?name|
 _NAME = re.compile(rb"(first ?|given |family |vor)?name")  # things have names too, so this counts only beside marks
 _MARK = re.compile(rb"\b(grade|marks?|points|pts|score|bonus|bewertung|punkte|note)\b")
 _COPY = re.compile(
-    r"\.(old|backup|kept|tmp)[-\d]*$|\.(bak|orig)/|-copy\d+\b| - (copy|kopie|copie|copia)\b| copy( \d+)?\."
-    r"|conflicted copy|\.sync-conflict",
+    r"\.(old|backup|kept|tmp)[-\d]*$|\.(bak|orig)/|\.orig\.\w+$|-copy\d+\b|-checkpoint\.ipynb$"
+    r"| - (copy|kopie|copie|copia)( \(\d+\))?([./]|$)| copy( \d+)?\.|conflicted copy|\.sync-conflict",
     re.IGNORECASE,
 )
 
