@@ -103,9 +103,11 @@ def go_on(trial: Trial, rounds: Iterable[tuple[Sequence[Order], Sequence[int | C
 
 
 def _crashing(trial: Trial, crashes: Sequence[Sequence[int | Crash]], lost: bool, twice: bool) -> str:
-    waves = islice(_waves(), 1, None)
     _without_a_crash(trial, _BEFORE_CRASHES)
-    go_on(trial, [(_OVERTAKEN, [Crash("after")]), *zip(waves, crashes)], lost, twice)
+    go_on(trial, [(_OVERTAKEN, [Crash("after")])], lost, twice)
+    waves = _waves()
+    _without_a_crash(trial, next(waves))
+    go_on(trial, zip(waves, crashes), lost, twice)
     never = " or ".join(["lost"] * lost + ["counted twice"] * twice)
     return f"The check crashed your function at various steps, and no order was {never}."
 
