@@ -17,6 +17,7 @@ from dslab.grading.reading.assignment import read_assignment, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, json_of, read_bytes
 from dslab.grading.reading.unlisted_files import checked_beside
+from dslab.grading.trial import faults_in_text
 from dslab.release.assignment import secrets_in_listed_files
 
 _MARK = b"An autograder written by dslab"
@@ -30,7 +31,10 @@ def _archive(notebook: Path, timeout: float) -> bytes:
     if any(cell.kind == "code" and "stub" in cell.dslab for cell in source.cells):
         command = command_line("build --instructor FOLDER")
         raise HandInError(f"this is the student version: pass the notebook created by `{command}`")
-    beside = checked_beside(notebook, source).copy_for(notebook.name)
+    support_files = checked_beside(notebook, source)
+    if faults := faults_in_text(read_assignment(notebook), support_files):  # as `week` does
+        raise HandInError("\n  ".join(["wrong answers would earn points:", *faults]))
+    beside = support_files.copy_for(notebook.name)
     if faults := secrets_in_listed_files(notebook):  # an answer can print any listed file into its preview
         raise HandInError("\n  ".join(["students' answers could read these files:", *faults]))
     files = {f"assignment/{name}": data for name, data in beside.items()}

@@ -193,3 +193,11 @@ def test_no_zip_is_written_if_an_answer_could_read_a_secret(tmp_path, capsys):
     assert autograder_zip.main([str(tmp_path / "hw.ipynb"), "--out", str(tmp_path / "hw.zip")]) == 2
     assert "case.txt" in capsys.readouterr().err
     assert not (tmp_path / "hw.zip").exists()
+
+
+def test_no_zip_is_written_for_a_check_that_week_refuses(tmp_path, capsys):
+    (tmp_path / "hw.ipynb").write_text(notebook().replace("assert four(5) == 20", "assert (four(5) == 20, 'wrong')"))
+    (tmp_path / "hidden").mkdir()
+    (tmp_path / "hidden/case.txt").write_text("4711")
+    assert autograder_zip.main([str(tmp_path / "hw.ipynb"), "--out", str(tmp_path / "hw.zip")]) == 2
+    assert "asserts a tuple" in capsys.readouterr().err

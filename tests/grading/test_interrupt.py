@@ -19,5 +19,6 @@ def test_the_result_is_in_the_reports_once(moment, tmp_path, monkeypatch):
     journal.find.return_value, journal.keep.return_value = None, (RESULT, 1.0)
     (journal.keep if moment == "while it is saved" else told).side_effect = [KeyboardInterrupt, (RESULT, 1.0)]
     monkeypatch.setattr(batch, "Journal", lambda *_: journal)
-    graded = batch.grade_class(Mock(), [hand_in], tmp_path, machine, timeout=1, layers=(), on_finished=told)
+    assignment = Mock(cells=(), checks=(), solutions={})
+    graded = batch.grade_class(assignment, [hand_in], tmp_path, machine, timeout=1, layers=(), on_finished=told)
     assert graded.interrupted and graded.results == [RESULT] and graded.seconds == {"anna": 1.0}
