@@ -239,9 +239,8 @@ class EchoServer(flooding.Server):
 
     def on_echo(self, sender, m):
         self.heard += 1
-        if self.heard == len(self.peers):
-            if self.parent != self.id:
-                self.send(self.parent, Echo())
+        if self.heard == len(self.peers) and self.parent != self.id:
+            self.send(self.parent, Echo())
 
     def on_wait_timeout(self):
         self.done = self.parent == self.id
