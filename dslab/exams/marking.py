@@ -33,6 +33,7 @@ from dslab.exams.written_sources import Problem
 from dslab.grading.attempts import as_entries, note_contents
 from dslab.grading.cli import collect_class, outcome_text
 from dslab.grading.download import Download
+from dslab.grading.reading.assignment_record import AssignmentRecord, fingerprint_at
 from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, notebook_of
 from dslab.grading.reading.handed_in import Reader
@@ -326,6 +327,7 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
         reports.write("parts.csv", parts_csv(hand_ins))
         write_reports(marking.assignment, results(reports), reports, isolation="not needed: no code runs",
                       hand_ins=hand_ins, schemes=marking.schemes, export_follows=bool(download))
+        AssignmentRecord(folder.path, fingerprint_at(folder.path)).save(reports)
     return hand_ins
 
 

@@ -24,6 +24,7 @@ from dslab.grading.attempts import note_contents
 from dslab.grading.download import Download
 from dslab.grading.own_code import is_confirmed_as_own, is_in_own_course
 from dslab.grading.reading.assignment import assignment_of, read_assignment, read_instructors
+from dslab.grading.reading.assignment_record import AssignmentRecord, assignment_fingerprint, stamp_of
 from dslab.grading.reading.collection import collect
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
 from dslab.grading.reading.discovery import Found, find_hand_ins
@@ -206,6 +207,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     assignment = assignment_of(notebook, options.assignment.stem)
     beside = checked_beside(options.assignment, notebook, trusts_list=not options.grade_anyway)
     own = read_bytes(options.assignment)
+    course_stamp = "" if options.source == options.assignment else stamp_of(options.notebooks)
+    record = AssignmentRecord(options.source, assignment_fingerprint(assignment, beside), course_stamp)
     if not options.grade_anyway and (faults := faults_in_text(assignment, beside)):
         raise OwnAnswersError("\n".join(faults))
     _refuse_unknown_exercises(options, assignment)
@@ -247,6 +250,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         archives = write_reports(assignment, results + kept, out, isolation=confinement.isolation(layers),
                                  seconds=graded.seconds, waiting=waiting,
                                  export_follows=options.export_follows and not graded.stopped)
+        record.save(out)
     if not download:
         _print_points(graded)
     for name, why in sorted(graded.unmarked.items()):

@@ -12,7 +12,7 @@ from dslab.common.outputs import Output, record_of
 
 # What the versions that kept no record have written.
 _REPORTS = ("results.json", "grades.csv", "integrity.csv", "summary.html", "by-hand*.csv", "*-feedback.zip",
-            "students/*.html", "gradescope/*.json", "junit/*.xml", "appeals/*.html")
+            "students/*.html", "gradescope/*.json", "junit/*.xml", "appeals/*.html", "assignment.json")
 _OF_EXAMS = ("questions.csv", "parts.csv")  # the second came later, but a folder can also lose its record
 _ONLY_OF = {"design-project": ("class.html",), "midterm": _OF_EXAMS, "final": _OF_EXAMS, "quiz": _OF_EXAMS}
 _JOURNAL = ("finished/*.json", "finished/own-answers")

@@ -51,9 +51,8 @@ def _parser() -> Parser:
 
 def _inputs(plan: Plan, file: Path, out: Path) -> list[Path]:
     """All that the file names, none of which may be replaced."""
-    paths = [file, *plan.section.paths("class"), *plan.section.paths("gradebook")]
+    paths = [file, *plan.section.paths("class"), *plan.section.paths("gradebook"), *plan.team_tables]
     for work in plan.sittings:
-        paths += work.section.paths("teams") if isinstance(work.section.values.get("teams"), str) else []
         for source in work.sources:
             if out.resolve().is_relative_to(source.path.resolve()):
                 raise OutputError(f"{out}: the command reads from {source.path}; choose a separate folder for the "

@@ -14,7 +14,8 @@ from dslab.marks.identity.history import History
 from dslab.marks.platforms.headings import key
 from dslab.marks.text import visible
 from dslab.semester.people import Class, People
-from dslab.semester.plan import Plan, Source, Work
+from dslab.semester.plan import Plan, Source, Work, name_in_sheet
+from dslab.semester.renamed_work import follow_renaming
 
 LAST_RUN = "last-run.json"
 
@@ -26,6 +27,7 @@ def for_reports(source: Source, work: Work, course: Class, people: People, expor
     export.sheet = sheet
     upgrade = None if sheet.has_record else upgrade_from(export.last, people, _confirmed(source, course, people))
     name = name_in_sheet(source, work) if course.is_shared(source.path) else ""
+    follow_renaming(source, sheet, name)
     return Decider(sheet, name, people, export.history, upgrade)
 
 
@@ -35,6 +37,7 @@ def for_table(source: Source, work: Work, course: Class, people: People) -> Deci
     if path not in course.sheets:
         course.sheets[path] = Sheet(path, course.out and course.out / RECORD)
     sheet = course.sheets[path]
+    follow_renaming(source, sheet, name_in_sheet(source, work))
     history = History()
     history.add_class(course.ever_listed())
     has_earlier_marks = bool(course.out and (course.out / LAST_RUN).exists())
@@ -42,11 +45,6 @@ def for_table(source: Source, work: Work, course: Class, people: People) -> Deci
     is_old = not sheet.has_record and (has_earlier_marks or has_only_confirm_lines)
     upgrade = upgrade_from({}, people, _confirmed(source, course, people)) if is_old else None
     return Decider(sheet, name_in_sheet(source, work), people, history, upgrade)
-
-
-def name_in_sheet(source: Source, work: Work) -> str:
-    """Return the work's name, followed by the part's if it has several."""
-    return work.name if len(work.sources) == 1 else f"{work.name}, {source.name}"
 
 
 def _confirmed(source: Source, course: Class, people: People) -> dict[str, set[int]]:

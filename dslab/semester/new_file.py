@@ -15,8 +15,7 @@ _GROUPS = {"exercises": "its notebooks count equally", "builds": "its builds cou
 _OPTIONS = {  # shown for the first piece of work of each kind
     "exercises": ['# due = "2026-10-30 23:59"', '# worksheet = "worksheets/01.csv"   # from Moodle: has the submission '
                                                 "times, and distinguishes students who share a name"],
-    "project": ['# teams = "teams.csv"               # columns "student" and "team", unless the class list has a '
-                '"Team" column'],
+    "project": ['# teams = "teams.csv"               # columns "student" and "team"; or name the class list'],
     "midterm": ['# strike = ["TEMPLATE:b"]           # to strike out a faulty task, copy its name from parts.csv'],
 }
 

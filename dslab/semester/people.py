@@ -45,6 +45,11 @@ def roster_in(rows: Rows) -> Roster | None:
     return None if (heading := heading_row(rows)) is None else Roster(rows, heading)
 
 
+def has_group_submissions(book: Roster | None) -> bool:
+    """Whether a table is Moodle's worksheet of an assignment that students submit in groups."""
+    return bool(book and book.participants and any(map(book.team, book.students)))
+
+
 class People(Roster):
     """The class as one assignment knows it: by the class list, and by the platform's table for that assignment.
 
@@ -68,6 +73,8 @@ class People(Roster):
                 if row not in found:
                     found[row] = len(rows)
                     rows.append([*book.person(row)[:4], ""])
+        # Any other table's groups may be tutorial groups.
+        self._with_groups = self._books[:1] if not teams and has_group_submissions(self.own_table) else []
         self._listed = set(self._books[0][1].values()) if own else set()
         self._rows_in = [{student: row for row, student in found.items()} for _, found in self._books]
         self._places: dict[str, tuple[int, list[int], list[int]]] = {}  # by hand-in: a book, its rows, the students
@@ -96,7 +103,7 @@ class People(Roster):
             for way in ways:
                 if rows := super().find([name], [way]):
                     return rows
-                for book, found in () if way == "group" and self.teams else self._books:
+                for book, found in self._with_groups if way == "group" else self._books:
                     if rows := [found[row] for row in book.find([name], [way]) if row in found]:
                         return rows
         return []
@@ -178,7 +185,7 @@ class Class:
     def __init__(self, top: Section, folders: Mapping[Path, Sequence[tuple[Work, Source]]] | None = None,
                  out: Path | None = None) -> None:
         self.sheets: dict[Path, Sheet] = {}
-        self.out = out
+        self.out, self._top = out, top
         self._folders = folders or {}
         self.has_late_penalty = bool(top.number("late_penalty"))
         self.doubts: dict[str, Doubt] = {}
@@ -334,24 +341,43 @@ class Class:
         return found
 
     def teams(self, work: Section) -> dict[int, str]:
-        """By student, the team that a piece of work gives them."""
-        if isinstance(given := work.values.get("teams", {}), dict):
+        """By student, the team that a piece of work gives them, or else the top of the file."""
+        section = work if "teams" in work else self._top
+        if "teams" not in section and self._listed_teams():
+            raise section.error(
+                "the class list has a column of teams or groups; say what it means with one of these lines at the top "
+                "of the file, or in each piece of work:\n"
+                "    teams = {}   # students hand in alone, or as a group in Moodle\n"
+                f"    teams = {quoted(section.text('class'))}   # members share one hand-in, except in exams")
+        if isinstance(given := section.values.get("teams", {}), dict):
             pairs = [(row, team) for team, members in given.items()
-                     for row in self.named(work.as_texts(team, members), work) or [0]]
+                     for row in self.named(section.as_texts(team, members), section) or [0]]
         else:
-            with told_at(work):
-                pairs = self._teams_in(work)
+            with told_at(section):
+                pairs = self._teams_in(section)
         teams: dict[int, str] = {}
         self.left_teams |= {key(team) for _, team in pairs} - {key(team) for row, team in pairs if row}
         for row, team in pairs:
             if row and key(teams.setdefault(row, team)) != key(team):
-                raise work.error(f"{quoted(self.shown(row))} is in two teams, {quoted(teams[row])} and {quoted(team)}; "
-                                 "keep one")
+                raise section.error(f"{quoted(self.shown(row))} is in two teams, {quoted(teams[row])} and "
+                                    f"{quoted(team)}; keep one")
         return teams
+
+    def has_fixed_teams(self, work: Section) -> bool:
+        """Whether a work's teams were listed for it, so that no new download or other work can change them."""
+        section = work if "teams" in work else self._top
+        if isinstance(section.values.get("teams", {}), dict):
+            return section is work or not section.values.get("teams")
+        return section is work and work.paths("teams")[0].resolve() not in self.paths
+
+    def _listed_teams(self) -> list[tuple[int, str]]:
+        return [(row, book.team(at)) for book, rows in self._books for at, row in rows.items() if book.team(at)]
 
     def _teams_in(self, work: Section) -> list[tuple[int, str]]:
         path = work.path("teams")
         assert path is not None
+        if path.resolve() == self.paths[0] and self.book and self.book.columns["group"]:
+            return self._listed_teams()
         table = Listing(str(path), read_rows(path, fit_of_headings), self.scope(self.people), lambda _: False)
         if not table.places("group") or len(table.taken) < 2:
             raise GradebookError(f'{path}: it needs a "student" column and a "team" column')

@@ -27,12 +27,12 @@ _OF_COLUMN = (*_RULINGS, "column")  # of a folder of reports, they are about its
 _OF_REPORTS = ("exercises", "worksheet", "owners", "marks", "extensions", "strike", "struck", "attempt", "rows_for",
                "drop", "assignment", "paper", *_RULINGS, *_LATE)
 _OF_TABLE = ("max_points",)
-_SOURCE = ("reports", "table", *_OF_REPORTS, "column", "confirm", *_OF_TABLE)
+_SOURCE = ("reports", "table", *_OF_REPORTS, "column", "confirm", "renamed_from", *_OF_TABLE)
 _OF_RESIT = ("resit_of", "cap", "counts", "students")
 KEYS = {
     "": ("title", "class", "gradebook", "column", "grade_column", "late_penalty", "grace", "decimals", "pass", "close",
          "scale", "group", "work", "extension", "excused", "adjustment", "accept", "overrule", "time_zone",
-         "confirm", "late_days", _CANVAS_LATE),
+         "confirm", "late_days", "teams", _CANVAS_LATE),
     "group": ("name", "weight", "best", "minimum"),
     "work": ("name", "weight", "group", "minimum", "teams", "part", "extra_points", *_OF_RESIT, *_SOURCE),
     "part": ("name", *_SOURCE),
@@ -225,6 +225,11 @@ class Work:
         return [self, *self.resit.sittings] if self.resit else [self]
 
 
+def name_in_sheet(source: Source, work: Work) -> str:
+    """Return the work's name, followed by the part's if it has several."""
+    return work.name if len(work.sources) == 1 else f"{work.name}, {source.name}"
+
+
 @dataclass(eq=False)
 class Group:
     """A term of the total. A piece of work that is in no group makes one by itself, which `is_alone`."""
@@ -300,6 +305,13 @@ class Plan:
                 if "reports" in source.section:
                     folders.setdefault(source.path.resolve(), []).append((work, source))
         return folders
+
+    @property
+    def team_tables(self) -> list[Path]:
+        """The files that `teams` names, at the top or in a work."""
+        sections = [self.section, *(work.section for work in self.sittings)]
+        naming = [section for section in sections if isinstance(section.values.get("teams"), str)]
+        return [path for section in naming for path in section.paths("teams")]
 
     @property
     def has_pass_rule(self) -> bool:

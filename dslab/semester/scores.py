@@ -14,11 +14,11 @@ from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Excused, Final, Held, Outcome
 from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import ACCEPTED
-from dslab.semester.deciders import check_works, name_in_sheet
+from dslab.semester.deciders import check_works
 from dslab.semester.folders import enter_accepted, join_pieces
 from dslab.semester.late_days import Budget
 from dslab.semester.people import Class
-from dslab.semester.plan import Decision, Plan, Source, Work
+from dslab.semester.plan import Decision, Plan, Source, Work, name_in_sheet
 from dslab.semester.platform import close_comparison, not_compared, table_beside_platform
 from dslab.semester.sittings import Sitting, by_student, read_sitting
 from dslab.semester.sources import ABSENT, EXCUSED, GRADED, OPEN, Filling, Read, exact, text_of

@@ -17,7 +17,9 @@ from dslab.semester.folders import enter_decisions
 from dslab.semester.late_days import Budget
 from dslab.semester.people import Class
 from dslab.semester.plan import Decision, Plan, Source, Work, quoted
+from dslab.semester.renamed_work import refuse_renaming
 from dslab.semester.sources import ABSENT, Filling, Points, Read, exact, read_source
+from dslab.semester.stale import stale_doubts
 
 ENOUGH = 5  # students, for their results to say something about the file
 _ENDED_BY_ZERO = {name for name, kind in KINDS.items() if kind.ends_with_zero}
@@ -46,9 +48,17 @@ class Sitting:
 
 
 def read_sitting(
-    plan: Plan, work: Work, course: Class, filling: Filling | None, budgets: Mapping[Source, Budget]
+    plan: Plan,
+    work: Work,
+    course: Class,
+    filling: Filling | None,
+    budgets: Mapping[Source, Budget],
+    is_for_lateness: bool = False,
 ) -> Sitting:
     """Read a work's sources. Their marks are then complete, except for what the platform's cells say.
+
+    Args:
+        is_for_lateness: only the days late are needed, which do not depend on the assignment.
 
     Raises:
         GradebookError: a source or a decision can't be used.
@@ -63,19 +73,23 @@ def read_sitting(
         export = reads[-1].export
         if plan.late_days and export and export.rules.late_penalty and not (source.due and source.late_penalty):
             raise source.section.error("`late_days` needs this work's `due` and `late_penalty` in the file; add them")
+        marks = reads[-1].marks
+        if isinstance(marks, Settled) and not is_for_lateness:
+            marks.doubts.extend(stale_doubts(source, marks))
         _open_decisions(source, reads[-1])
     registered = set(course.named(work.section.texts("students"), work.section))
     sitting = Sitting(work, reads, by_student(decisions, course, reads), registered, set())
     if "resit_of" in work.section:
         sitting.not_sat = {row for row in course.students if not _may_have_sat(sitting, row)}
     else:
-        _hold_missing_work(sitting, teams)
+        _hold_missing_work(sitting)
     _hold_double_counts(sitting)
     _decide(sitting)
     _hold_high_amounts(sitting)
-    for read in reads:
+    for source, read in zip(work.sources, reads, strict=True):
         if read.decider and (most := next(iter(read.points.values())).most):  # it is the same for every student
             read.decider.close(read.marks, float(most), work.extra_points)
+            refuse_renaming(plan, source, read.decider, read.marks)
     _hold_high_sums(sitting)
     return sitting
 
@@ -132,12 +146,12 @@ def _may_have_sat(resit: Sitting, row: int) -> bool:
     return bool(reasons - {"cell", "unassigned"})  # a table lists those who sat it, and Canvas those who may
 
 
-def _hold_missing_work(sitting: Sitting, teams: Mapping[int, str]) -> None:
+def _hold_missing_work(sitting: Sitting) -> None:
     """Missing work counts as 0, unless something suggests that the file is at fault and not the student."""
     decided = {row for row, theirs in sitting.decisions.items() if any(decision.is_outright for decision in theirs)}
     for read in sitting.reads:
         missing = [row for row in read.points if row not in decided and read.marks.mark(row) is None]
-        without_team = [row for row in missing if teams and row not in teams]
+        without_team = [row for row in missing if read.people.teams and row not in read.people.teams]
         rows_by_kind = {
             "missing": missing if len(missing) >= ENOUGH and 2 * len(missing) > len(read.points) else [],
             "no-team": [row for row in without_team if all(part.state == ABSENT for part in sitting.parts(row))],

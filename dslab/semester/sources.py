@@ -44,11 +44,11 @@ from dslab.marks.uploads.download import Download
 from dslab.marks.uploads.record import is_other_worksheet, uploads_of
 from dslab.semester.deciders import for_reports, for_table
 from dslab.semester.late_days import Budget, hold_uncertain, require_times, tell_balances
-from dslab.semester.people import Class, People, roster_in, told_at
+from dslab.semester.people import Class, People, has_group_submissions, roster_in, told_at
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
 from dslab.semester.platform import downloads, read_rulings
 from dslab.semester.rules import join_rules
-from dslab.semester.teams import FormerTeams, ListedTeams, listed_teams
+from dslab.semester.teams import FormerTeams
 
 Data = dict[str, Any]
 GRADED, ABSENT, EXCUSED, OPEN = "graded", "not handed in", "excused", "not graded yet"
@@ -178,7 +178,7 @@ def read_source(source: Source, work: Work, course: Class, teams: Mapping[int, s
         read.export, read.book = reports.export, reports.book
         read.has_deadline, read.comparison = bool(reports.deadline), reports.comparison
         read.decider = reports.decider if reports.raw else None
-        read.is_exam = any("exam" in hand_in for hand_in in reports.raw.values())
+        read.is_exam = reports.is_exam
     people = read.people
     read.teams = {name: [row for row in people.find([name], ["group"]) if row <= people.size] for name in named}
     return read
@@ -288,18 +288,14 @@ class _Reports:
         if not self.section.truth("paper", default=True):
             results = list(map(_without_paper, results))
         results += [one | {"points": 0, "problem": MACHINE} for one in waiting]
+        self.is_exam = any("exam" in hand_in for hand_in in results)
+        if "teams" not in work.section and (self.is_exam or has_group_submissions(self.book)):
+            teams = {}  # those at the top of the file do not apply
         self.people = course.for_assignment(self.book, teams)
-        self.listed = ListedTeams({}, [])
-        if "teams" not in work.section:
-            self.listed = listed_teams(course, self.people, cast("list[Entry]", results), rules)
-        if self.listed.teams:
-            self.people = course.for_assignment(self.book, self.listed.teams)
-            self._inform("the class list's teams share their hand-ins; if everybody worked alone, write teams = {}.")
-        self.former = FormerTeams(self.export.last, self.people)
         self.comparison = self._comparison([column] * bool(filling or self.export.last) + [source.name], filling)
         excused |= self.comparison.excused
         self.people.has_teams = bool(teams) or "teams" in work.section
-        self.people.owners = self.former.owners() | self._owners([one["name"] for one in results])
+        self.people.owners = self._owners([one["name"] for one in results])
         rules = self._extended(replace(rules, names=(*rules.names, work.name)), decisions, len(work.sources) > 1)
         rules = replace(rules, expects_deadline=course.has_late_penalty, extra_points=work.extra_points)
         # A stored file must open, and does not say how old a rule is. So an unclear one holds marks and stops nothing.
@@ -317,6 +313,7 @@ class _Reports:
                 require_times(self.settled)
         self.settled.doubts.extend(self.doubts)
         self._hold_unclear_extensions(decisions)
+        self._hold_changed_teams(work, decisions)
         made_up = tuple(f'{decision.section.where}: read "' for decision in decisions)  # the tables of `_extended`
         self.settled.lines = [line for line in self.settled.lines if not line.startswith(made_up)]
 
@@ -324,8 +321,7 @@ class _Reports:
         self.doubts.append(Doubt("rule", (), detail))
 
     def _students(self, decision: Decision) -> list[int]:
-        names = decision.section.texts("student")
-        rows = [*self.course.named(names, decision.section), *self.former.teammates(names)]
+        rows = self.course.named(decision.section.texts("student"), decision.section)
         return rows + [row for name in decision.section.texts("team") for row in self.people.find([name], ["group"])]
 
     def _comparison(self, names: Sequence[str], filling: Filling | None) -> Comparison:
@@ -420,6 +416,14 @@ class _Reports:
                         if hand_in["name"] in late and not hand_in.get("total_by_hand") and row not in settled.excused]
                 settled.doubts.raise_doubt("deadline", rows, detail)
 
+    def _hold_changed_teams(self, work: Work, decisions: Sequence[Decision]) -> None:
+        extensions = [decision.section for decision in decisions if decision.kind in ("until", "days")]
+        extended = [name for section in extensions for name in section.texts("student")]
+        is_from_moodle = not self.people.teams and has_group_submissions(self.book)
+        is_lecturers_list = not is_from_moodle and self.course.has_fixed_teams(work.section)
+        if rows := FormerTeams(self.export.last, self.people).affected(self.settled, extended, is_lecturers_list):
+            self.settled.doubts.raise_doubt("new-team", rows)
+
     def read(self) -> Read:
         """The marks of the class, with the holds that need the class list or the file."""
         settled = self.settled
@@ -428,10 +432,6 @@ class _Reports:
         if not (most := self._most(next(iter(self.raw.values())))):
             raise self.section.error("these `exercises` are not worth any points; choose others")
         self._hold_outsiders()
-        if in_doubt := lacking_work(settled).intersection(self.listed.in_doubt):
-            settled.doubts.raise_doubt("team", in_doubt)
-        if self.listed.teams and (moved := self.former.moved(settled)):
-            settled.doubts.raise_doubt("new-team", moved)
         if not self.is_exported:  # an export says this in the terms of its gradebook's rows
             settled.doubts.extend(self._on_names())
         raise_unassigned(settled, self.comparison.uploads.newest.unassigned)

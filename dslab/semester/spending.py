@@ -100,7 +100,7 @@ def _days_late(
         decided = [decision.section for decision in plan.decisions if work in decision.works and decision.is_outright]
         exempt = {row for section in decided for row in course.named(section.texts("student"), section)}
         return {row: Days(0, 0) if row in exempt else unknown for row in course.students}
-    sitting = read_sitting(plan, work, course, filling, spending.budgets)
+    sitting = read_sitting(plan, work, course, filling, spending.budgets, is_for_lateness=True)
     read = sitting.reads[work.sources.index(source)]
     days = dict.fromkeys(course.students, Days(0, 0))
     for row in course.students.keys() - read.marks.excused:

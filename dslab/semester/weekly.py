@@ -62,7 +62,7 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
     """Find a notebook in the file, without opening any table. Raises GradebookError."""
     plan = read_plan(file, check_paths=False)
     week = Week(out or file.parent / "reports" / name, name, plan)
-    week.files = [*plan.section.paths("class"), *plan.section.paths("gradebook")]
+    week.files = [*plan.section.paths("class"), *plan.section.paths("gradebook"), *plan.team_tables]
     sources = [piece for pieces in plan.folders.values() for piece in pieces]
     found = [(work, source) for work, source in sources if out and is_same(source.path, out)]
     found = found or [(work, source) for work, source in sources if _is_for(source, name)]
@@ -88,8 +88,6 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
         week.worksheet = week.worksheet or source.section.path("worksheet")
         week.marks += source.section.paths("marks")
         week.files += [path for kind in ("extensions", "worksheet") for path in source.section.paths(kind)]
-        if isinstance(work.section.values.get("teams"), str):
-            week.files += work.section.paths("teams")
     return week
 
 

@@ -116,12 +116,14 @@ def test_a_row_that_cannot_be_meant_is_refused(cells, reason):
 
 
 def test_a_member_without_a_hand_in_is_held_if_two_others_have_uploaded():
+    plan(top='teams = "class.csv"')
     write_class(a="owls", b="bats", c="owls", d="owls")
     blackboard(("a", 8, HALF), ("c", 9, FULL), B)
     assert totals()["d"] is None
 
 
 def test_the_teams_of_later_work_do_not_change_earlier_marks():
+    plan(top='teams = "class.csv"')
     write_class(a="owls", b="bats", c="owls", d="bats")
     blackboard(("a", 9, HALF), B)
     write_class(a="owls", b="bats", c="bats", d="owls")
@@ -137,7 +139,7 @@ def test_keeping_an_appeal_after_one_new_attempt_does_not_cover_the_next():
     plan("extra_points = 5", entry("adjustment", "a", "points = 3"))
     uploads = [("a", 8, WRONG), ("a", 9, HALF), ("a", 10, FULL)]
     blackboard(uploads[0], B)
-    assert "was 0, is 10" in blackboard(*uploads[:2], B) and decide("lab", "regraded")
+    assert "from 0 to 10" in blackboard(*uploads[:2], B) and decide("lab", "regraded")
     week()
     assert marks() == (13, 65)
     blackboard(*uploads, B)
@@ -149,7 +151,7 @@ def test_an_appeal_and_a_tutor_do_not_both_pay_for_one_exercise(appeal, given):
     plan(entries=entry("adjustment", "a", f"points = {appeal}"))
     blackboard(("a", 9, HALF), B)
     tutor(given)
-    assert f"was 10, is {10 + given}" in week() and marks() == HELD
+    assert f"from 10 to {10 + given}" in week() and marks() == HELD
 
 
 def test_an_exercises_points_keep_the_late_penalty_and_a_total_does_not():
@@ -158,6 +160,50 @@ def test_an_exercises_points_keep_the_late_penalty_and_a_total_does_not():
     add_row("lab", "c", "total", "17")
     week()
     assert (points("a"), points("c")) == (13, 17) and "Nearly right." in feedback()
+
+
+def test_an_appeal_that_a_total_replaces_is_announced_as_dropped():
+    blackboard(("a", 9, HALF), B)
+    add_row("lab", "a", "total", "12.5")
+    week()
+    plan(entries=entry("adjustment", "a", "points = 3"))
+    week()
+    assert "an adjustment of 3 has been added, which is dropped" in rows("lab")[-1]["evidence"]
+    assert decide("lab", "regraded")
+    week()
+    assert points() == 12.5 and "set by hand: 12.5" in feedback() and "added by hand" not in feedback()
+
+
+@pytest.mark.parametrize("earlier", ["points = 3", "points = -3", "new_total = 4"])
+def test_no_output_names_points_that_a_total_has_replaced(earlier):
+    plan(entries=entry("adjustment", "a", earlier))
+    blackboard(("a", 12, HALF), B)
+    add_row("lab", "a", "total", "12.5")
+    week()
+    assert re.findall(r"(\w+) by hand: ([\d.]+\d)", feedback()) == [("set", "12.5")]
+    assert "Appeal" not in feedback() and "deducted" not in feedback()
+    (path,) = (path for path in Path("lab/gradescope").rglob("*.json") if "_a_" in str(path))
+    assert [test["score"] for test in json.loads(path.read_bytes())["tests"]] == [10, 0, 2.5]
+    row = read_table("lab/grades.csv")[0]
+    assert (row["raw_score"], row["late_submission_penalty"], row["score"]) == ("12.5", "0", "12.5")
+
+
+def test_a_bonus_on_top_of_a_new_total_is_named_and_the_penalty_is_not():
+    plan(entries=entry("adjustment", "a", "new_total = 12") + entry("adjustment", "a", "points = 3"))
+    blackboard(("a", 12, HALF), B)
+    assert points() == 15 and "added by hand: 3" in feedback() and "deducted" not in feedback()
+
+
+def test_an_excused_student_reads_of_no_penalty():
+    plan(entries=entry("excused", "a", ""))
+    blackboard(("a", 12, HALF), B)
+    assert "You are excused" in feedback() and "deducted" not in feedback()
+
+
+def test_the_front_page_names_the_file_of_decisions_without_offering_a_copy():
+    blackboard(("a", 9, BROKEN), B)
+    page = Path("lab/index.html").read_text("utf-8")
+    assert "<code>decisions.csv</code>" in page and 'href="decisions.csv"' not in page
 
 
 def test_a_total_spends_no_late_days_whereas_a_time_does():
@@ -211,13 +257,17 @@ def test_work_in_a_table_has_its_decisions_beside_the_semester_file():
 
 @pytest.mark.parametrize("uploader", "ac")
 @pytest.mark.parametrize("in_class_list", [True, False])
-def test_one_members_extension_counts_for_the_team_even_if_she_leaves(uploader, in_class_list):
+def test_a_member_who_leaves_with_the_hand_in_or_the_extension_holds_the_teams_mark(uploader, in_class_list):
     teams = {"a": "owls", "b": "bats", "c": "owls", "d": "bats"} if in_class_list else {}
-    plan("" if in_class_list else OWLS, entry("extension", "c", "days = 2"))
+    work = 'teams = "class.csv"' if in_class_list else OWLS
+    plan(work, entry("extension", "c", "days = 2"))
     write_class(**teams)
     blackboard((uploader, 12, FULL), B)
     assert (marks("a"), marks("c")) == ((20, 100), (20, 100))
     write_class("abd", **teams)
+    week()
+    assert marks() == HELD and marks("b") == (20, 100)
+    decide("lab", "new-team", "20")
     week()
     assert marks() == (20, 100)
 

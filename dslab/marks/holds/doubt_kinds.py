@@ -139,24 +139,17 @@ KINDS: dict[str, Kind] = {
     "group": Kind(
         HOLD,
         "It is not clear yet whether a group handed this in for you.",
-        "Canvas names only one member of each group; list the members under `teams`, or write teams = {} if everybody "
-        "worked alone",
+        "Canvas names only one member of each group; list the members under this work's `teams`, or write teams = {} "
+        "there if everybody worked alone",
         question=TOTAL,
         can_confirm=True,
         ends_with_zero=True,
     ),
-    "team": Kind(
-        HOLD,
-        "It is not clear yet whether your team handed this in for you.",
-        "a teammate has a hand-in, but in other teams the members handed in separately; name the class list under "
-        "`teams`, or write teams = {} if everybody worked alone",
-        question=TOTAL,
-        can_confirm=True,
-    ),
     "new-team": Kind(
         HOLD,
         "It is not clear yet which team's hand-in is yours.",
-        "the class list has moved them to another team since this work was graded; give this work's own `teams`",
+        "their team has changed since this work was graded; give this work's own `teams`, name the hand-in's `owners`, "
+        "or move a former member's extension to the team",
         question=TOTAL,
         can_confirm=True,
     ),
@@ -214,6 +207,13 @@ KINDS: dict[str, Kind] = {
         can_confirm=True,
     ),
     # The grader could not tell.
+    "stale": Kind(
+        HOLD,
+        "The assignment has been corrected, so your hand-in may have to be graded again.",
+        "the assignment has changed since the hand-ins were graded; grade them again",
+        question=RULE,
+        can_confirm=True,
+    ),
     "unchecked": Kind(
         HOLD,
         "A check could not judge one of your answers, so a person has to mark it.",
