@@ -83,7 +83,7 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
     week.counted = plan.folders[source.path.resolve()]
     if len(week.counted) == 1:
         week.column = work.name if len(work.sources) == 1 else source.name
-    for work, source in week.counted:
+    for _, source in week.counted:
         source.path = week.reports
         week.worksheet = week.worksheet or source.section.path("worksheet")
         week.marks += source.section.paths("marks")

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from dslab.authoring.folders import NOTEBOOKS
+from dslab.commands.main import main
 from tests.semester.deciding import asked, decide
 from tests.semester.lab_class import B, blackboard, notebook, pack, plan, totals, week, write, write_class
 from tests.semester.played import commands
@@ -34,6 +35,10 @@ def add_cell(kind, source):
     book = json.loads(Path("own/lab.ipynb").read_bytes())
     book["cells"].insert(0, {"cell_type": kind, "source": source, "metadata": {}})
     write("own/lab.ipynb", json.dumps(book))
+
+
+def week_in_sandbox(name, *more):
+    assert main(["week", name, "in.zip", "--allow-reduced", "--workers=1", *more]) == 0
 
 
 def grade_too_strictly():
@@ -64,7 +69,8 @@ def test_points_code_and_files_count_but_text_does_not():
     add_cell("code", "import math")
     for name, text in {"lab.public.txt": "data.txt\n", "data.txt": "1", "hidden/cases.txt": "2"}.items():
         write(f"own/{name}", text)
-    blackboard(WITH_A_FLOAT, B)
+    pack({f"lab_{who}_attempt_2026-11-09-12-00-00_lab.ipynb": text for who, _, text in (WITH_A_FLOAT, B)})
+    week_in_sandbox("lab")
     add_cell("markdown", "Read this first.")
     write("own/notes.txt", "Neither listed nor hidden.")
     assert totals() == AS_GRADED
@@ -106,14 +112,14 @@ def test_an_assignment_from_the_courses_sources_is_compared_with_them():
     source = Path("course/source/workshops/whole_quorum.py")
     write_semester("whole-quorum")
     pack({"a.ipynb": (NOTEBOOKS / "workshops" / "whole-quorum.ipynb").read_bytes()})
-    week("--notebooks", "course", name="whole-quorum")
+    week_in_sandbox("whole-quorum", "--notebooks", "course")
     assert totals()["a"] == 0
 
     text_header = next(line for line in source.read_text("utf-8").splitlines() if "[markdown]" in line)
     edit(source, text_header + "\n", text_header + "\n# Welcome.\n#\n")
     assert totals()["a"] == 0
     edit(source, "points=", "points=1")
-    assert totals()["a"] is None and ("everybody", "stale", "rule") in asked("reports")
+    assert totals()["a"] is None and "now has different points" in Path("reports/decisions.csv").read_text("utf-8")
 
 
 def test_an_exam_is_stale_once_a_further_answer_is_accepted():

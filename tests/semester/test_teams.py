@@ -9,7 +9,6 @@ from tests.semester import lab_class
 from tests.semester.deciding import asked, decide
 from tests.semester.made_up import (
     ON_TIME,
-    export,
     hand_in,
     moodle,
     reports,
@@ -35,6 +34,11 @@ def write_class(*groups, heading="Group"):
 def write_worksheet(*groups):
     rows = enumerate(zip(LOGINS.items(), groups, strict=True), 1)
     worksheet("sheet.csv", *((number, name, login, ON_TIME, group) for number, ((login, name), group) in rows))
+
+
+def export(table):
+    done = commands.run("gradebook", "a", table, "--column", "Grade", "--out", "filled.csv")
+    assert done.status == 0, done.said
 
 
 @pytest.mark.slow
@@ -91,12 +95,12 @@ def test_moodles_group_submission_counts_until_its_groups_change(top):
     write_worksheet("owls", "owls", "bats", "bats")
     text = top + work("a", 1, 'worksheet = "sheet.csv"')
     assert totals(text) == [100, 100, 50, 50]
-    export("a", "sheet.csv")
+    export("sheet.csv")
 
     write_worksheet("owls", "bats", "bats", "bats")
     for _ in ("at once", "after another export"):
         assert totals(text) == [100, None, 50, 50]
-        export("a", "sheet.csv")
+        export("sheet.csv")
     assert asked("a") == [("ben", "new-team", "total")]
     decide("a", "new-team", "10")
     assert totals(text) == [100, 100, 50, 50]
@@ -106,7 +110,7 @@ def test_a_student_who_joins_a_team_later_does_not_get_its_earlier_points():
     write_class("owls", "larks", "bats", "bats")
     reports("a", hand_in("anna", 10), hand_in("li1", 5))
     assert totals(SHARED + work("a", 1)) == [100, 0, 50, 50]
-    export("a", "class.csv")
+    export("class.csv")
     write_class("owls", "owls", "bats", "bats")
     assert totals(SHARED + work("a", 1)) == [100, None, 50, 50]
     own_teams = 'teams = { owls = ["anna"], larks = ["ben"], bats = ["li1", "li2"] }'

@@ -20,6 +20,7 @@ from dslab.marks.assignment import Assignment
 from dslab.marks.platforms.tables import GradebookError
 
 FILE = "assignment.json"  # in a folder of reports
+_COURSE_PAGES = ("glossary.md", "studying.md", "revision.md")  # text that goes with any notebook that links to it
 
 Fingerprint = dict[str, str]  # a digest for each aspect, by the words that a message uses for it
 
@@ -38,7 +39,7 @@ class AssignmentRecord(NamedTuple):
 
     def save(self, reports: Output) -> None:
         """Write the record. Its path is relative, so that the reports can be moved together with the assignment."""
-        source = Path(os.path.abspath(self.source))
+        source = self.source.absolute()  # not resolved, since the files beside a link are the ones that count
         with suppress(ValueError):  # it is on another drive
             source = Path(os.path.relpath(source, reports.path.resolve()))
         stored = self._asdict() | {"source": source.as_posix()}
@@ -64,12 +65,17 @@ def _digest(value: object) -> str:
 
 def assignment_fingerprint(assignment: Assignment, beside: Beside) -> Fingerprint:
     """Return the fingerprint of an assignment. It has no ids, since those of unnamed cells move with the text."""
-    files = [(name, hashlib.sha256(data).hexdigest()) for name, data in beside.files]
+    public = set(beside.public)
+    files = [
+        (name, name in public, hashlib.sha256(data).hexdigest())
+        for name, data in beside.files
+        if name not in _COURSE_PAGES
+    ]
     return {
         "checks": _digest([check.text.strip() for check in assignment.checks]),
         "points": _digest([check.points for check in assignment.checks]),
         "set-up code": _digest([cell.text.strip() for cell in assignment.cells if cell.role == "setup"]),
-        "listed or hidden files": _digest([sorted(files), sorted(beside.public)]),
+        "listed or hidden files": _digest(sorted(files)),
     }
 
 
