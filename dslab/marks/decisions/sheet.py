@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import csv
 import json
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from dslab.common.outputs import make_folder, replace_file
-from dslab.marks.platforms.headings import key
-from dslab.marks.platforms.tables import GradebookError, Rows, csv_text, read_bytes, rows_in
+from dslab.marks.platforms.headings import cell_of, key
+from dslab.marks.platforms.tables import GradebookError, Rows, csv_text, read_bytes, rows_in, split_line
 
 FILE = "decisions.csv"
 RECORD = "export/decisions.json"  # in a folder of reports or of final marks
@@ -58,25 +57,28 @@ class Sheet:
         self.has_record = bool(record and record.exists())
         self.record: dict[str, Any] = _read_record(record) if record and self.has_record else {}
 
-    def _parse(self) -> tuple[list[str], list[Row]]:
-        table = rows_in(self._data, str(self.path), _known_headings) if self._data.strip() else []
-        numbered = [(number, cells) for number, cells in enumerate(_in_columns(table), 1) if any(cells)]
-        if not numbered:
-            return list(COLUMNS), []
+    def _parse(self) -> tuple[dict[str, str], list[Row]]:
+        """Return each column's heading as it is written, and the rows."""
+        table = rows_in(self._data, str(self.path), _fit)
+        if _is_in_one_column(table):
+            table = _in_columns(table)
+        numbered = [(number, cells) for number, cells in enumerate(table, 1) if any(cells)] or [(1, list(COLUMNS))]
         width = max(len(cells) for _, cells in numbered)
         _, first_row = numbered[0]
-        written = dict(enumerate(map(key, first_row)))
-        headings = [written.get(place) or f"column {place + 1}" for place in range(width)]
-        if wrong := [name for name in _NEEDED if headings.count(name) != 1]:
-            raise GradebookError(f'{self.path}: it needs exactly one column headed "{wrong[0]}"; restore its first row')
+        written = [cell_of(first_row, place) for place in range(width)]
+        # The lecturer's own columns are known by their places, because their headings may be empty or the same.
+        columns = [key(text) if key(text) in COLUMNS else str(place) for place, text in enumerate(written)]
+        for name in COLUMNS:
+            if columns.count(name) > 1 or (name in _NEEDED and name not in columns):
+                raise GradebookError(f'{self.path}: its first row must have the heading "{name}" exactly once')
         rows = [
-            Row(dict(zip(headings, cells, strict=False)), f"{self.path}, row {number}")
-            for number, cells in numbered[1:]
+            Row(dict(zip(columns, cells, strict=False)), f"{self.path}, row {number}") for number, cells in numbered[1:]
         ]
-        return list(dict.fromkeys([*headings, *COLUMNS])), rows
+        missing = {name: name for name in COLUMNS if name not in columns}
+        return dict(zip(columns, written, strict=True)) | missing, rows
 
     def _text(self) -> str:
-        return csv_text([self._headings, *([row[name] for name in self._headings] for row in self.rows)])
+        return csv_text([self._headings.values(), *([row[name] for name in self._headings] for row in self.rows)])
 
     def rows_for(self, work: str) -> list[Row]:
         """Return the rows about one piece of work. Without a name, it is the only one in this file."""
@@ -131,23 +133,32 @@ def _read_record(path: Path) -> dict[str, Any]:
         raise GradebookError(f"{path}: the file is damaged or from a newer version; restore your backup") from None
 
 
-def _known_headings(rows: Rows) -> int:
-    """Rate one way of splitting the file. A table that `_in_columns` can restore is preferred."""
-    first = next(filter(any, rows), [])
-    is_one_column = all(not any(row[2:]) for row in rows) and "," in "".join(first[:1])
-    known = sum(key(cell) in COLUMNS for cell in first)
-    return known + len(COLUMNS) if is_one_column else known
+def _is_in_one_column(rows: Rows) -> bool:
+    """A spreadsheet that expects semicolons shows each line in one cell, so the decision is typed beside that."""
+    first_cell = cell_of(next(filter(any, rows), []), 0)
+    return "decision" in map(key, split_line(first_cell)) and "," in first_cell
+
+
+def _fit(rows: Rows) -> int:
+    """Rate a delimiter by the known headings, then by the rows that it leaves whole, and then by being plain."""
+    is_in_one_column = _is_in_one_column(rows)
+    table = [split_line(row[0]) if is_in_one_column else row for row in rows if any(row)] or [[]]
+    known = sum(key(cell) in COLUMNS for cell in table[0])
+    cut_short = sum(len(row) < len(table[0]) for row in table)
+    return 1000 * known - 2 * cut_short - is_in_one_column
 
 
 def _in_columns(rows: Rows) -> Rows:
-    """A spreadsheet that expects semicolons shows each line in one cell, so the decision is typed beside that."""
-    if not rows or "," not in "".join(rows[0][:1]):
-        return rows
-    split = [next(csv.reader(row[:1]), []) for row in rows]
-    if "decision" not in split[0]:
-        return rows
-    place = split[0].index("decision")
-    for cells, row in zip(split[1:], rows[1:], strict=True):
-        if (typed := "".join(row[1:2])) and len(cells) > place:
-            cells[place] = typed
-    return split
+    """Split the first cells. The second cell is the decision, and any further ones are kept on the right."""
+    first_row = next(filter(any, rows))
+    headings = [key(cell) for cell in split_line(first_row[0])]
+    table = []
+    for row in rows:
+        if "," in cell_of(row, 0):  # otherwise the lecturer has added the row, with a cell for each value
+            cells = split_line(row[0])
+            cells += [""] * (len(headings) - len(cells))
+            if cell_of(row, 1) and row is not first_row:
+                cells[headings.index("decision")] = row[1]
+            row = cells + row[2:]
+        table.append(row)
+    return table

@@ -100,6 +100,11 @@ def _records(text: str, delimiter: str) -> Iterator[Record]:
             cells = []
 
 
+def split_line(line: str) -> list[str]:
+    """Returns the values in one line of comma-separated text."""
+    return [_value(cell) for record in _records(line, ",") for cell in record.cells]
+
+
 def table_of(text: str, fit: Callable[[Rows], int], name: str = "the table", most: int = limits.TABLE_ROWS) -> Table:
     """The table in a text, with the delimiter that a first line "sep=;" names, or else the one that fits best.
 
