@@ -1,7 +1,7 @@
 """Words a student's feedback: what became of each check, what to do first, and why points were adjusted."""
 
 from collections.abc import Sequence
-from typing import Any, cast
+from typing import Any
 
 from dslab.marks.assignment import AUTOMATIC_ID
 from dslab.marks.holds.value import Final, Held, mark_in
@@ -188,14 +188,13 @@ def below_headline(result: Entry) -> list[str]:
     """Returns why a mark is held, and its adjustments. A new total or a penalty would give a held total away."""
     if not isinstance(mark := mark_in(result), Held):
         return adjustments(result)
-    rest = {name: value for name, value in result.items() if name != "late"}
-    rest["added"] = [entry for entry in result.get("added", ()) if "title" in entry]
     reasons = [] if "replaced_by" in result else [mark.for_student]
-    return reasons + adjustments(cast("Entry", rest))
+    return reasons + adjustments(result, is_total_secret=True)
 
 
-def adjustments(result: Entry) -> list[str]:
-    """Sentences on what makes the points differ from those of the checks."""
+def adjustments(result: Entry, is_total_secret: bool = False) -> list[str]:
+    """Sentences on what makes the points differ from those of the checks. Changes that do not count are left out."""
+    has_total = not (is_total_secret or result.get("excused"))
     lines = list(result.get("findings", ()))
     if waiting := [one for one in result.get("checks", ()) if "written" in one and one["id"] in unmarked(result)]:
         numbers = ", ".join(one["id"].removeprefix("question-") for one in waiting)
@@ -203,9 +202,7 @@ def adjustments(result: Entry) -> list[str]:
                      f"{points_text(sum(one['max_points'] for one in waiting))} points are still to come.")
     lines += [f"{one['title']} is struck out. You get {points_text(one['points'])} of {points_text(one['most'])} "
               f"points for it instead of {points_text(one['before'])}." for one in result.get("struck", ())]
-    added = result.get("added", [])
-    if is_accepted := any("accepted" in mark for mark in added):
-        added = [mark for mark in added if "accepted" in mark or "title" in mark]
+    added = [mark for mark in result.get("added", ()) if "title" in mark or (has_total and "replaced" not in mark)]
     lines += [f"{_by_a_person(one)} {one['remark']}".strip() for one in added]
     lines += [f'A tutor\'s mark for "{title}" does not count any more, because your code or its automatic points have '
               "changed since." for title in result.get("lapsed", ())]
@@ -213,11 +210,10 @@ def adjustments(result: Entry) -> list[str]:
         lines.append("You are excused from this assignment, so these points do not count.")
     if result.get("members_differ"):
         lines.append("These are the team's points. If a member's points differ, the gradebook shows them.")
-    if (late := result.get("late")) and not is_accepted:
+    if (late := result.get("late")) and has_total and not result.get("total_by_hand"):
         days = f"{late['days']} day{'s' * (late['days'] > 1)}"
         how = "marked as late in Canvas, which counts as one day" if result.get("marked_late") else f"{days} late"
-        is_charged = late.get("spent") and not result.get("total_by_hand") and not result.get("excused")
-        spent = f" Late days spent: {late['spent']}." if is_charged else ""
+        spent = f" Late days spent: {late['spent']}." if late.get("spent") else ""
         lines.append(f"This hand-in was {how}.{spent} Points deducted: {points_text(late['penalty'])}.")
     if "late_days_left" in result:
         lines.append(result["late_days_left"])

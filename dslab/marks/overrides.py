@@ -125,9 +125,8 @@ def with_mark(hand_in: Entry, mark: Mark) -> tuple[Entry, str]:
                                  f"or a new total of {mark.points:g}; {SAY_WHICH}")
     entry: Data = {"points": mark.points, "remark": mark.remark} | _source(mark)
     if mark.kind == "total":
-        entry |= {"points": mark.points - before, "now": mark.points}
         said = f"{points_text(before)} becomes {points_text(mark.points)}"
-        return _with_entry(hand_in, entry) | {"total_by_hand": True}, said
+        return _with_total(hand_in, entry | {"now": mark.points}), said
     hand_in = _with_entry(hand_in, entry)
     return hand_in, sum_text(before, mark.points, hand_in["points"])
 
@@ -137,14 +136,23 @@ def _with_entry(hand_in: Entry, entry: Data) -> Entry:
     return hand_in | {"points": total([hand_in["points"], entry["points"]]), "added": added}
 
 
+def _with_total(hand_in: Entry, entry: Data) -> Entry:
+    """Set a total. It takes over the points of the adjustments and the penalty before it, so that no page has them."""
+    earlier = hand_in.get("added", ())
+    change = entry["now"] - hand_in["points"] + sum(mark["points"] for mark in earlier if "checks" not in mark)
+    added = [mark if "checks" in mark else mark | {"points": 0, "replaced": True} for mark in earlier]
+    # Late days are spent before the platform's marks are read, and are compared with the exported penalty.
+    if "late" in hand_in and "accepted" not in entry:
+        change -= hand_in["late"]["penalty"]
+        hand_in = hand_in | {"late": hand_in["late"] | {"penalty": 0}}
+    added.append(entry | {"points": round(change, 9)})
+    return hand_in | {"points": total([entry["now"]]), "added": added, "total_by_hand": True}
+
+
 def with_entries(hand_in: Entry, entries: Sequence[Data]) -> Entry:
     """A hand-in with more entries in its "added". One that has a "now" sets the total."""
     for entry in entries:
-        if "now" in entry:
-            change = {"points": entry["now"] - hand_in["points"]}
-            hand_in = _with_entry(hand_in, entry | change) | {"total_by_hand": True}
-        else:
-            hand_in = _with_entry(hand_in, entry)
+        hand_in = _with_total(hand_in, entry) if "now" in entry else _with_entry(hand_in, entry)
     return hand_in
 
 
