@@ -44,6 +44,11 @@ class History:
         answers = self.uploads[-1][1]
         return answers, self.tutors_points.get(answers)
 
+    def decide(self):
+        """A decision beside a broken file is also about the last answers that could be graded."""
+        readable = [answers for _, answers in self.uploads if ANSWERS[answers] is not None]
+        self.decided_on = (self.facts(), *((answers, self.tutors_points.get(answers)) for answers in readable[-1:]))
+
     def grade(self, *extra_uploads, only=None):
         """Grade both labs as they are on the platform now, or as they were after one upload. Return all marks."""
         entries = [lab.entry("extension", self.extended, f"days = {days}") for days in self.extensions]
@@ -73,13 +78,13 @@ def extend(history, random):
 def adjust(history, random):
     if not history.decided_on:
         history.adjustment = random.choice(["points = 3", "points = 5", "new_total = 12", "new_total = 215"])
-        history.decided_on = history.facts()
+        history.decide()
 
 
 def decide_total(history, _random):
     if not history.decided_on and Path("lab/decisions.csv").exists():
         add_row("lab", "a", "total", "12")
-        history.decided_on = history.facts()
+        history.decide()
 
 
 def review(history, random):
@@ -101,9 +106,11 @@ def decisions_lapse(history, marks, _random):
     """A mark is not final if other answers with other points count, or a tutor has changed them."""
     if not history.decided_on or marks[0] is None:
         return True
-    (then, given_then), (now, given_now) = history.decided_on, history.facts()
+    now, given_now = history.facts()
+    then, _ = history.decided_on[0]
     has_full_points = ANSWERS[then] == MOST and ANSWERS[now] is None  # a broken file cannot replace them
-    return has_full_points or (ANSWERS[then], given_then) == (ANSWERS[now], given_now)
+    decided_points = [(ANSWERS[answers], given) for answers, given in history.decided_on]
+    return has_full_points or (ANSWERS[now], given_now) in decided_points
 
 
 def rows_add_up(_history, marks, _random):

@@ -150,7 +150,7 @@ def test_a_table_by_flag_may_grow_but_is_not_followed_into_another_use():
 @pytest.mark.parametrize("decision", ["new_total = 3", "points = 2"])
 def test_a_decision_that_is_older_than_the_result_is_named_until_it_is_confirmed(decision):
     reports("a", hand_in("anna", 1))
-    text, words = work("a", 1) + adjustment("anna", decision), "the score was 1, is 7"
+    text, words = work("a", 1) + adjustment("anna", decision), "the score has changed from 1 to 7"
     assert "was decided" not in str(fill(text).settled.notes)
     reports("a", hand_in("anna", 7))
     for _ in range(2):

@@ -95,17 +95,13 @@ def week(tmp_path, monkeypatch, capsys):
 
 
 @pytest.mark.slow
-def test_a_week_in_moodle_with_a_late_hand_in_an_extension_and_marks(week):
+def test_a_week_in_moodle_with_a_late_hand_in_an_extension_and_marks(week, capsys):
     write("worksheet.csv", WORKSHEET)
     add_to_zip("Student One_1_assignsubmission_file/sums.ipynb", notebook(RIGHT))
     said = week("sums all.zip --gradebook worksheet.csv")
     assert "before you upload: mark" in said
-    assert said.count("index.html") == said.count("moodle-feedback.zip") == said.count("gradebook.csv") == 1
-    assert said.splitlines()[-3:] == [
-        "open: graded/sums/index.html",
-        "upload: graded/sums/gradebook.csv",
-        "upload: graded/sums/moodle-feedback.zip",
-    ]
+    assert "upload: graded" not in said
+    assert said.endswith("open: graded/sums/index.html\nnothing to upload yet, because every mark is held\n")
     assert points("Grade") == ["", ""]
 
     add_to_zip("Student Two_2_assignsubmission_file/sums.ipynb", notebook(RIGHT))
@@ -119,7 +115,15 @@ def test_a_week_in_moodle_with_a_late_hand_in_an_extension_and_marks(week):
     assert main(["semester", "--out", "final"]) == 0
     assert "Your deadline" not in Path("final/students/u2.html").read_text("utf-8")
     mark_sheet("graded/sums/by-hand.csv", 4)
-    assert "before you upload: mark" not in week("sums all.zip")
+    capsys.readouterr()
+    said = week("sums all.zip")
+    assert "before you upload: mark" not in said
+    assert said.count("index.html") == said.count("moodle-feedback.zip") == said.count("gradebook.csv") == 1
+    assert said.splitlines()[-3:] == [
+        "open: graded/sums/index.html",
+        "upload: graded/sums/gradebook.csv",
+        "upload: graded/sums/moodle-feedback.zip",
+    ]
     assert points("Grade") == ["10", "7"]
 
 
@@ -153,12 +157,12 @@ def test_a_column_with_another_maximum_is_a_file_that_cannot_be_used(week):
 def test_marks_count_without_a_semester_file_or_a_gradebook(week):
     Path("semester.toml").unlink()
     command = "sums in --assignment own/sums.ipynb"
-    assert "points: reports/sums/grades.csv" in week(command)
+    assert "every mark is held" in week(command)
     (answer,) = answers_in(json.loads(Path("reports/sums/results.json").read_bytes())["hand_ins"][0])
     marks = {answer.id: {"at": 1, "scheme": answer.scheme, "rows": [0.75], "done": True}}
     saved = {"format": "dslab-marks", "schema": 1, "assignment": "sums", "marker": "A", "marks": marks}
     write("reports/sums/marks-sums-A.json", json.dumps(saved))
-    week(command)
+    assert "points: reports/sums/grades.csv" in week(command)
     assert list(map(float, points("score", "reports/sums/grades.csv"))) == [9]
     assert "filled.csv" not in Path("reports/sums/index.html").read_text("utf-8")
 
