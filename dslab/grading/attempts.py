@@ -1,4 +1,4 @@
-"""Adds the attempts in a platform's download to those that the reports keep, and never replaces any.
+"""Adds the files that `week` was given to those that the reports keep, and never replaces any.
 
 Moodle's and Canvas's downloads have only each student's last upload, which may be blank, worse or late.
 """
@@ -16,8 +16,8 @@ from dslab.common.outputs import Output
 from dslab.grading.reading.discovery import Found
 from dslab.grading.reading.handed_in import Copy, Reader, copy_of
 from dslab.marks.identity.fingerprints import code_for, former_fingerprint
-from dslab.marks.identity.kept_attempts import FOLDER, Attempt, KeptAttempts, KeptDownload, later_name, platforms_name
-from dslab.marks.platforms.origins import Origin, origins
+from dslab.marks.identity.kept_attempts import FOLDER, Attempt, KeptAttempts
+from dslab.marks.platforms.origins import Origin, later_name, origins, platforms_name
 from dslab.marks.results import Submission
 from dslab.services.confined import MachineError
 
@@ -56,39 +56,42 @@ class Keeper:
     """Takes one download into a folder of reports.
 
     Args:
-        before: the hand-ins of results.json. Those of an earlier edition have a result, but no attempt.
+        before: the hand-ins of results.json. Those that `grade` has read have a result, but no attempt.
+        inputs: the downloads and folders that the command was given.
     """
 
-    def __init__(self, out: Output, kept: KeptAttempts, before: Sequence[Mapping[str, Any]]) -> None:
+    def __init__(
+        self, out: Output, kept: KeptAttempts, before: Sequence[Mapping[str, Any]], inputs: Sequence[Path]
+    ) -> None:
         self._out = out
+        self._inputs = [path.resolve() for path in inputs]
         self._kept = kept
         self._by_name = {attempt.name: attempt for attempt in kept.attempts}
         self._by_file = {attempt.file: attempt for attempt in kept.attempts}
         self._results = {old["name"]: old for old in before if old["name"] not in self._by_name}
 
     def take_in(self, found: Sequence[Found], about: Mapping[str, Submission], reader: Reader) -> dict[str, Attempt]:
-        """Keep the hand-ins that come from a platform, and return their attempts by their names in the download."""
+        """Keep the hand-ins, and return their attempts by their names in the download."""
         sources = origins(as_entries(about))
         attempts: dict[str, Attempt] = {}
+        for attempt in self._kept.attempts:
+            attempt.source = ""
         for hand_in in found:
             origin = sources[hand_in.name]
-            if not origin.platform:
-                continue
             with suppress(MachineError):  # grading will say so
                 copy = copy_of(hand_in, reader)
                 known = about[hand_in.name] | {"content": copy.content}
                 attempt = self._attempt(hand_in.name, origin, known)
                 attempts[hand_in.name] = attempt
                 self._write(attempt, copy)
+                self._note_source(attempt, (hand_in.upload or hand_in).path)
                 self._follow_renaming(hand_in.name, origin)
-        if attempts:
-            self._note_download([hand_in for hand_in in found if hand_in.name in attempts], list(attempts.values()))
         return attempts
 
     def _attempt(self, name: str, origin: Origin, about: Submission) -> Attempt:
         """Return the attempt with these answers, which is new unless the student has uploaded them before."""
         # Gradescope's groups can change, and the others may write a student's name anew.
-        if origin.platform == "gradescope":
+        if origin.platform in ("gradescope", ""):
             upload = name
         elif origin.platform == "canvas":
             _, from_number_on = _split_at_number(name, origin)
@@ -100,13 +103,25 @@ class Keeper:
         if file not in self._by_file:
             old = self._results.get(name)
             is_other = old is not None and old.get("content") != about["content"] and not former_fingerprint(old, about)
-            own_name = later_name(name, code_for(file)) if is_other or name in self._by_name else name
+            is_taken = (is_other and bool(origin.platform)) or name in self._by_name
+            own_name = later_name(name, code_for(file)) if is_taken else name
             attempt = Attempt(own_name, about, file)
             self._by_file[file] = attempt
             self._by_name[own_name] = attempt
             self._kept.attempts.append(attempt)
-        self._by_file[file].about = about
-        return self._by_file[file]
+        attempt = self._by_file[file]
+        attempt.about = about
+        # In a folder, the lecturer has chosen the name, so the present file gets it.
+        if not origin.platform and attempt.name != name:
+            predecessor = self._by_name[name]
+            self._rename(predecessor, later_name(name, code_for(predecessor.file)))
+            self._rename(attempt, name)
+        return attempt
+
+    def _rename(self, attempt: Attempt, name: str) -> None:
+        del self._by_name[attempt.name]
+        attempt.name = name
+        self._by_name[name] = attempt
 
     def _write(self, attempt: Attempt, copy: Copy) -> None:
         attempt.problem = copy.problem
@@ -127,27 +142,10 @@ class Keeper:
             renamed = student + rest
             if renamed in self._by_name:
                 renamed = later_name(platforms_name(renamed), code_for(other.file))
-            del self._by_name[other.name]
-            other.name = renamed
-            self._by_name[renamed] = other
+            self._rename(other, renamed)
 
-    def _note_download(self, found: Sequence[Found], attempts: Sequence[Attempt]) -> None:
-        paths = {(hand_in.upload or hand_in).path for hand_in in found}
-        saved = max(self._saved(path) for path in paths)
-        code = code_for(sorted({attempt.file for attempt in attempts}))
-        self._kept.last = code
-        name = next(iter(paths)).name if len(paths) == 1 else "a folder"
-        download = self._kept.downloads.setdefault(code, KeptDownload(name, saved))
-        download.saved = max(download.saved, saved)
-        for attempt in attempts:
-            attempt.downloads = sorted({*attempt.downloads, code})
-
-    def _saved(self, path: Path) -> float:
-        """Return when a download was made. A zip keeps the time at which it was first seen, even if it is copied."""
-        path = next(above for above in (path, *path.parents) if above.exists())  # it may lie in a zip
-        modified = path.stat().st_mtime
-        if not path.is_file() or path.suffix.lower() != ".zip":
-            return modified
-        with path.open("rb") as file:
-            digest = hashlib.file_digest(file, "sha256").hexdigest()[:16]
-        return self._kept.zips.setdefault(digest, modified)
+    def _note_source(self, attempt: Attempt, path: Path) -> None:
+        """Note which of the inputs has an attempt, and when its file or zip was saved."""
+        path = next(above for above in (path, *path.parents) if above.exists()).resolve()  # it may lie in a zip
+        attempt.saved = path.stat().st_mtime
+        attempt.source = str(next(filter(path.is_relative_to, self._inputs), path))

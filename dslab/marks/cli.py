@@ -14,7 +14,8 @@ from dslab.common.arguments import Parser
 from dslab.common.decoding import encode
 from dslab.common.outputs import Output, OutputError, check_file, write_file
 from dslab.marks.after_marking import FILES, write_after_marking
-from dslab.marks.decisions.decider import Decider, upgrade_from
+from dslab.marks.conversion.confirm_lines import ConvertingDecider
+from dslab.marks.decisions.decider import Decider
 from dslab.marks.decisions.questions import ask
 from dslab.marks.decisions.sheet import FILE as DECISIONS
 from dslab.marks.export_record import FILE, Export, hold_waiting, unrecorded
@@ -214,8 +215,10 @@ def _upload(options: argparse.Namespace, export: Export, book: Book,
         comparison = Comparison(uploads_of(export, book.roster), Rulings())
         comparison.uploads.is_foreign = is_other_worksheet(book.roster, results)
         comparison.uploads.read([], download)
-        upgrade = None if export.sheet.has_record else upgrade_from(export.last, book.roster, {})
-        decider = Decider(export.sheet, "", book.roster, export.history, upgrade)
+        if export.sheet.has_record:
+            decider = Decider(export.sheet, "", book.roster, export.history)
+        else:
+            decider = ConvertingDecider(export.sheet, "", book.roster, export.history, export.last, {})
         settled = decider.settle(hand_ins, export.to_apply(assignment, options.column), comparison.excused)
         hold_waiting(settled, waiting)
         for name, note in ({} if export.last else unrecorded(out.path, list(settled.entries.values()))).items():
@@ -241,6 +244,7 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     export = prepare_export(options)
     text, encoding = text_in(data := read_bytes(options.gradebook), str(options.gradebook))
     book = export.copy(options.gradebook, data)
+    export.note_worksheet(options.gradebook)
     filled_text, settled, comparison = _upload(options, export, Book(text, book["name"]), out)
     content = encode(filled_text, encoding) if filled_text else b""
     others = [out.path / name for name in (FILE, "grades.csv", *(f"{one}-feedback.zip" for one in PLATFORMS))]

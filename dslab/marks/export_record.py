@@ -27,16 +27,17 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from dslab.common.outputs import Output
+from dslab.marks.conversion.reports import convert_reports, note_format
 from dslab.marks.decisions.sheet import Sheet, sheet_in
 from dslab.marks.gradebook_rows import Rules, Settled, settle
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.holds.value import Excused, Final, Held
 from dslab.marks.identity.history import History
-from dslab.marks.identity.kept_attempts import platforms_name, read_attempts
+from dslab.marks.identity.kept_attempts import read_attempts
 from dslab.marks.lateness import Deadline
 from dslab.marks.manual_marks import is_begun, marks_files_in
 from dslab.marks.platforms.headings import cell_of, key, number_of
-from dslab.marks.platforms.origins import origins
+from dslab.marks.platforms.origins import origins, platforms_name
 from dslab.marks.platforms.tables import GradebookError, Rows, read_bytes, read_rows, rows_in
 from dslab.marks.platforms.times import time_of
 from dslab.marks.results import Entry, unmarked
@@ -103,6 +104,7 @@ class Export:
         flags: those that an earlier edition was given by flag. Only these carry over to the next export.
         semester: what the next export.json says about that file; empty without one.
         finds_marks: the markers' files in the folder count. Earlier editions could export with only the named ones.
+        worksheet_saved: as in `Rules`.
         doubts: those that were found before the class was known.
 
     Raises:
@@ -110,7 +112,9 @@ class Export:
     """
 
     def __init__(self, folder: Path, afresh: bool = False) -> None:
+        convert_reports(folder)
         self.folder, self.rules = folder, Kept()
+        self.worksheet_saved = 0.0
         self.flags = Kept()
         self.last: Data = {}
         self.semester: Data = {}
@@ -144,11 +148,10 @@ class Export:
         texts += [*self.flags.lines(), *self.rules.lines(), last.get("semester", "")]
         _ = "".join([last["column"], *self.rules.strike, *texts, *map(_shown, last["students"])])
         _ = self.rules.deadline(), self.flags.deadline()
-        for time in filter(None, [*last["times"].values(), *last["granted"].values()]):
-            datetime.fromisoformat(time)
         if last["schema"] > SCHEMA:
             raise ValueError
         self.history = History(last)
+        self.worksheet_saved = float(last.get("worksheet_saved", 0))
         self.last = last
 
     @cached_property
@@ -159,6 +162,11 @@ class Export:
     def is_superseded(self, worksheet: Path) -> bool:
         """Whether the last export was given another worksheet, and the semester file's has not changed since."""
         return self.last.get("superseded") == fingerprint(worksheet)
+
+    def note_worksheet(self, path: Path) -> None:
+        """Notes when the platform's table was saved. Our own copy has the time that was noted with it."""
+        if self._source(path) != self.last.get("gradebook", {}).get("copy"):
+            self.worksheet_saved = path.stat().st_mtime
 
     def _source(self, path: Path) -> str:
         return _relative(path, self.folder)
@@ -306,17 +314,14 @@ class Export:
         marks, extensions = ([(one["name"], self._read(one)) for one in ones]
                              for ones in (rules.marks, rules.extensions))
         deadline = rules.deadline(extensions)
-        times = {name: datetime.fromisoformat(time) for name, time in self.last.get("times", {}).items()}
-        granted = {name: datetime.fromisoformat(time) if time else None
-                   for name, time in self.last.get("granted", {}).items()}
         strict = {table["name"] for table in (*rules.marks, *rules.extensions) if "read" in table}
         accepted = [name for name, _ in (*marks, *extensions) if name not in strict]
         earlier = self.last.get("rules", {})
         exported = {table["copy"] for kind in ("marks", "extensions") for table in earlier.get(kind, ())}
         new = [table["name"] for table in (*rules.marks, *rules.extensions) if table["copy"] not in exported]
         return Rules(marks, deadline, rules.attempt == "best", rules.strike, rules.struck == "average",
-                     (assignment, column), rules.rows_for, times, accepted, granted, self._proven(), self.history,
-                     new_tables=new, attempts=read_attempts(self.folder))
+                     (assignment, column), rules.rows_for, accepted, self._proven(), self.history,
+                     new_tables=new, attempts=read_attempts(self.folder), worksheet_saved=self.worksheet_saved)
 
     def changes(self, settled: Settled) -> list[str]:
         """A line for each student whose points are not those of the last export."""
@@ -373,14 +378,14 @@ class Export:
         rules = asdict(self.rules) | {"late_penalty": self.rules.late_penalty or 0}
         if self.semester:
             self.semester |= {"semester": self._source(self.semester["semester"])}
+        replace(settled.rules.attempts, times=settled.matching.listed.to_store()).save(self.folder)
+        note_format(self.folder)
         out.write(FILE, json.dumps({
             "schema": SCHEMA, "assignment": assignment, "max_points": settled.most, "results_sha256": results,
             "column": column, "gradebook": gradebook, "rules": rules, "students": _students(settled),
             "weekly": self.finds_marks, "flags": asdict(self.flags), **self.semester,
             "filled": self._source(filled_file) if filled_file else "",
-            "history": self.history.to_store(settled.hand_ins, settled.measured, settled.matching.timeline.listed),
-            "times": {name: time.isoformat(" ") for name, time in settled.measured.items()},
-            "granted": {name: time and time.isoformat(" ") for name, time in settled.granted.items()},
+            "history": self.history.to_store(settled.hand_ins), "worksheet_saved": self.worksheet_saved,
         }, indent=1, ensure_ascii=False) + "\n")
 
 
@@ -482,6 +487,11 @@ def _without_total(settled: Settled, rows: Sequence[int]) -> list[int]:
 def until_exported(out: Output, hand_ins: Sequence[Entry], export_follows: bool) -> dict[str, Entry]:
     """Returns newly graded hand-ins by name. Their marks are held if an earlier export has applied rules to them."""
     entries = {hand_in["name"]: hand_in for hand_in in hand_ins}
+    sources = origins(hand_ins)
+    present = {sources[name].student: name for name, hand_in in entries.items() if "absent" not in hand_in}
+    for name, hand_in in entries.items():
+        if "absent" in hand_in and sources[name].student in present:
+            entries[name] = hand_in | {"replaced_by": present[sources[name].student]}
     if (out.path / FILE).exists():
         held = dict.fromkeys(entries, "replayed")
         lines = [] if export_follows else ["The marks are held until you run `week` or `gradebook` again."]

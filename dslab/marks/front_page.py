@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import Any, cast
 
 from dslab.common.outputs import Output, record_of
-from dslab.marks.decisions.sheet import FILE as DECISIONS
 from dslab.marks.export_record import COPIES, FILE, Export
 from dslab.marks.file_names import file_names
 from dslab.marks.gradebook_rows import Settled
@@ -24,7 +23,6 @@ from dslab.marks.holds.doubt_list import STYLE, Reason, reasons_of, resemblances
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Excused, Final, Held, Outcome, mark_in
 from dslab.marks.identity.display_names import DisplayNames
-from dslab.marks.identity.kept_attempts import KeptAttempts
 from dslab.marks.marking.answers import answers_in
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student
@@ -32,7 +30,7 @@ from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS, can_return_i
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.report_pages import TEMPLATES, page_from
-from dslab.marks.results import Entry, by_hand, unmarked
+from dslab.marks.results import Entry, by_hand, is_only_kept, unmarked
 from dslab.marks.text import some, visible
 
 HandIns = Sequence[Mapping[str, Any]]
@@ -47,11 +45,6 @@ _ABOUT_FILES = (
         "outsider",
         "no unique matching gradebook row, so these points are missing from the upload; rename each file to its "
         "student's exact id, list it under `owners`, or download the gradebook again",
-    ),
-    (
-        "is_missing",
-        "absent",
-        "not in this download, so their earlier hand-ins count; to withdraw one, ignore it in decisions.csv",
     ),
     (
         "lacks_feedback",
@@ -96,7 +89,6 @@ def _rows(
     """Yields what the page says of each hand-in, and then of each student who has none."""
     files = file_names([hand_in["name"] for hand_in in hand_ins], folder)
     sources, claimed = origins([*hand_ins, *waiting]), set[int]()
-    present = {sources[hand_in["name"]].student for hand_in in hand_ins if "absent" not in hand_in}
     has_zip = any(origin.platform in PLATFORMS for origin in sources.values())
     for hand_in in map(dict, [*hand_ins, *({"held": ("machine",), **hand_in} for hand_in in waiting)]):
         name, origin = hand_in["name"], sources[hand_in["name"]]
@@ -107,7 +99,7 @@ def _rows(
             row["state"] = "does not count"
         if settled:
             match = settled.matches.get(name) or settled.roster.match(hand_in, origin)
-            claimed.update(match.rows)
+            claimed.update(() if is_only_kept(hand_in) else match.rows)
             row |= {"code": settled.matching.codes.get(name, ""), "time": settled.times.get(name)}
             row["is_unknown"] = not (match.rows and match.clear)
             if not row["is_unknown"]:
@@ -121,7 +113,6 @@ def _rows(
         if row["state"] in ("final", "held"):
             row["to_mark"] = count_unmarked(hand_in)
             row["lacks_feedback"] = origin.platform == "canvas" and not can_return_in_canvas(hand_in)
-            row["is_missing"] = "absent" in hand_in and origin.student not in present
             row["is_outside_zip"] = has_zip and not origin.platform and not is_placeholder(cast("Entry", hand_in))
         yield row
     if settled:
@@ -142,14 +133,6 @@ def _hard_checks(rows: HandIns) -> Iterator[tuple[str, int, int]]:
     for (_, title), passed in outcomes.items():
         if len(passed) >= SMALLEST_CLASS and sum(passed) <= RARELY_PASSED * len(passed):
             yield title, sum(passed), len(passed)
-
-
-def _downloads(settled: Settled | None) -> Iterator[Data]:
-    """Yields the kept downloads, oldest first."""
-    kept = settled.rules.attempts if settled else KeptAttempts()
-    counts = Counter(code for attempt in kept.attempts for code in attempt.downloads)
-    for code, download in sorted(kept.downloads.items(), key=lambda item: item[1].saved):
-        yield {"code": code, "name": download.name, "files": counts[code]}
 
 
 def _distribution(rows: HandIns) -> list[Data]:
@@ -174,7 +157,7 @@ def _reasons_without_class(rows: Sequence[Data], doubts: Doubts) -> list[Reason]
 
 
 def _about_files(folder: Path, rows: Sequence[Data]) -> Iterator[Doubt]:
-    """Yields the information on hand-ins that miss the upload or the feedback, or that the download lacked."""
+    """Yields the information on hand-ins that miss the upload or the feedback."""
     if any("is_anonymous" in row for row in rows):
         yield Doubt("outsider", (), ANONYMOUS_ADVICE)
     for field, kind, words in _ABOUT_FILES:
@@ -293,10 +276,8 @@ def write_front_page(
         assignment=assignment,
         rows=rows,
         repeated=[row for row in rows if attempts[row.get("student")] > 1],
-        downloads=list(_downloads(settled)),
         pages={row["label"]: row["page"] for row in rows if "page" in row and not row.get("replaced_by")},
         distribution=_distribution(rows),
-        sheet=DECISIONS if (folder / DECISIONS).is_file() else "",
         hard_checks=list(_hard_checks(rows)),
         odd=_odd_rows(folder, rows, overview.names),
         missing_isolation=_missing_isolation(folder),

@@ -23,6 +23,7 @@ from dslab.marks.steps.giving_marks import (
     personal_marks,
     without_decided_problems,
 )
+from dslab.marks.steps.kept_rivals import kept_rivals
 from dslab.marks.steps.lateness_doubts import raise_lateness_doubts
 from dslab.marks.steps.log import Log
 from dslab.marks.steps.matching import Matching, match_students
@@ -47,7 +48,7 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     log, percent = Log(), rules.deadline.penalty if rules.deadline else 0
     most = next((hand_in["max_points"] for hand_in in results if "max_points" in hand_in), None)
     matching, hand_ins = match_students(results, roster, rules)
-    log.doubts.extend(matching.timeline.doubts)
+    log.doubts.extend(matching.listed.doubts)
 
     hand_ins, marks, decisions = read_all_marks(hand_ins, most, matching, rules, log)
     reviews = Reviews(decisions, marks, matching, log)
@@ -59,6 +60,7 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     lateness = measure_lateness(on_time, matching, rules, log)
     hand_ins = apply_penalties(on_time, lateness, percent, matching, log)
     hand_ins, counted = choose_attempts(hand_ins, matching, rules, log)
+    log.doubts.extend(kept_rivals(hand_ins, counted, lateness, matching, rules))
     reviews.raise_doubts(hand_ins, rules.best)
 
     for row, shared in counted.items():  # each member of a team pays from their own late days
@@ -82,7 +84,7 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     log.doubts.extend([*owner_doubts(hand_ins, matching), *submission_doubts(counted, matching)])
     settled = Settled(
         rules, matching, most, hand_ins, counted, all_excused,
-        lateness.times, lateness.measured, lateness.granted, lateness.extended, log.lines, log.routine, log.doubts,
+        lateness.times, lateness.extended, log.lines, log.routine, log.doubts,
     )  # fmt: skip
     raise_holds(settled)
     return settled
@@ -115,7 +117,7 @@ class Settled:
         most: the work's points, if any hand-in states them.
         hand_ins: by name, as in results.json, with marks and lateness.
         counted: by row, the hand-in that counts, with the student's own marks. Its points may be held.
-        times, measured, granted, extended: as in `Lateness`.
+        times, extended: as in `Lateness`.
         lines, routine: as in `Log`.
         doubts: the open ones. One that is raised or confirmed later takes effect at once.
         moved_from: the arguments of `move_to`, with the roster from before.
@@ -128,8 +130,6 @@ class Settled:
     counted: dict[int, Entry]
     excused: set[int]
     times: dict[str, datetime]
-    measured: dict[str, datetime]
-    granted: dict[str, datetime | None]
     extended: dict[str, datetime]
     lines: list[str]
     routine: set[str]
@@ -202,7 +202,8 @@ class Settled:
                 own["excused"] = True
             shared = entries.get(own["name"])
             if not shared or shared["points"] != own["points"] or type(mark_in(shared)) is not type(mark_in(own)):
-                who = {"name": self.roster.called(row), "mail": self.roster.person(row)[2]}
+                _, _, mail, full_name, _ = self.roster.person(row)
+                who = {"name": self.roster.called(row), "mail": mail, "full_name": full_name}
                 students.append({**own, **who, "max_points": self.most or ""})
         return students
 

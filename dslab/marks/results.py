@@ -141,7 +141,7 @@ class Entry(_Entry, Submission, total=False):
     marked_late: bool           # by Canvas, which gives no time, so the day in "late" was not measured
     excused: bool
     members_differ: bool
-    replaced_by: str            # the hand-in that counts instead; "" if the lecturer has said to ignore this one
+    replaced_by: str            # the hand-in that counts instead; "" if none does, or if this one is ignored
     held: tuple[str, ...]       # the kinds of doubt that hold its mark
 
 
@@ -242,6 +242,11 @@ def has_no_full_sheet(hand_in: Mapping[str, Any]) -> bool:
 def partly(check: Check) -> bool:
     """Whether an answer gets a part of the points."""
     return bool(check["status"] != "passed" and check["points"] > 0)
+
+
+def is_only_kept(hand_in: Mapping[str, Any]) -> bool:
+    """Tell whether an attempt is neither among the present files nor counts by a decision."""
+    return "absent" in hand_in and "replaced_by" in hand_in
 
 
 def is_blank(hand_in: Entry) -> bool:

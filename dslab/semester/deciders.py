@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
-from dslab.marks.decisions.decider import Decider, upgrade_from
+from dslab.marks.conversion.confirm_lines import ConvertingDecider
+from dslab.marks.decisions.decider import Decider
 from dslab.marks.decisions.sheet import FILE, RECORD, Sheet
 from dslab.marks.export_record import Export
 from dslab.marks.holds.doubt_kinds import TOTAL
@@ -25,10 +26,10 @@ def for_reports(source: Source, work: Work, course: Class, people: People, expor
     sheet = course.sheets.get(source.path.resolve()) or export.sheet
     course.sheets[source.path.resolve()] = sheet
     export.sheet = sheet
-    upgrade = None if sheet.has_record else upgrade_from(export.last, people, _confirmed(source, course, people))
     name = name_in_sheet(source, work) if course.is_shared(source.path) else ""
-    follow_renaming(source, sheet, name)
-    return Decider(sheet, name, people, export.history, upgrade)
+    if sheet.has_record:
+        return Decider(sheet, name, people, export.history)
+    return ConvertingDecider(sheet, name, people, export.history, export.last, _confirmed(source, course, people))
 
 
 def for_table(source: Source, work: Work, course: Class, people: People) -> Decider:
@@ -42,9 +43,10 @@ def for_table(source: Source, work: Work, course: Class, people: People) -> Deci
     history.add_class(course.ever_listed())
     has_earlier_marks = bool(course.out and (course.out / LAST_RUN).exists())
     has_only_confirm_lines = bool(source.confirmations) and not path.exists()
-    is_old = not sheet.has_record and (has_earlier_marks or has_only_confirm_lines)
-    upgrade = upgrade_from({}, people, _confirmed(source, course, people)) if is_old else None
-    return Decider(sheet, name_in_sheet(source, work), people, history, upgrade)
+    name = name_in_sheet(source, work)
+    if sheet.has_record or not (has_earlier_marks or has_only_confirm_lines):
+        return Decider(sheet, name, people, history)
+    return ConvertingDecider(sheet, name, people, history, {}, _confirmed(source, course, people))
 
 
 def _confirmed(source: Source, course: Class, people: People) -> dict[str, set[int]]:
@@ -59,7 +61,7 @@ def on_confirm_lines(source: Source, decider: Decider) -> Iterator[Doubt]:
     kinds = sorted({line.kind for line in source.confirmations if line.kind != "canvas-late" or line.students})
     if kinds:
         lines = ", ".join(f"`confirm.{kind}`" for kind in kinds)
-        if decider.upgrade:
+        if isinstance(decider, ConvertingDecider):
             detail = f"{FILE} takes the place of {lines}, which you can delete once `semester` has run."
         else:
             detail = f"{lines}: no longer read; decide in {FILE} instead."

@@ -200,9 +200,14 @@ def _state(mark: Outcome | None) -> str:
 def _sentences(sitting: Sitting, row: int) -> list[str]:
     """Explain a score to the student: each part as it was graded, and then the decisions."""
     said, accepted = [], []
+    decisions = sorted(sitting.decisions.get(row, ()), key=lambda one: _TOLD_IN_ORDER.index(one.kind))
+    has_new_total = any(decision.kind == "new_total" for decision in decisions)
+    replaced = []  # by part, whether a total has replaced the semester file's adjustments
     for source, read in zip(sitting.work.sources, sitting.reads, strict=True):
         part, mark = read.points[row], read.marks.mark(row)
-        sentences = [mark.for_student] if isinstance(mark, Held) else list(part.said)
+        replaced.append(row in read.accepted or bool(read.decider and row in read.decider.totals))
+        explanation = [] if has_new_total or replaced[-1] else list(part.said)
+        sentences = [mark.for_student] if isinstance(mark, Held) else explanation
         if len(sitting.reads) > 1:
             points = f"{text_of(part.points)} of {text_of(part.most or Fraction(0))} points."
             first = {EXCUSED: ["excused."], OPEN: [], ABSENT: [f"not handed in, {points}"], GRADED: [points]}
@@ -213,7 +218,9 @@ def _sentences(sitting: Sitting, row: int) -> list[str]:
             accepted.append(f"{part_name}Points set to {points_text(answer.points())}. {answer.row['remark']}".strip())
         if row in read.accepted and isinstance(mark, Final):
             accepted.append(f"{source.name}: {points_text(read.accepted[row])} points. {ACCEPTED}")
-    for decision in sorted(sitting.decisions.get(row, ()), key=lambda one: _TOLD_IN_ORDER.index(one.kind)):
+    for decision in decisions:
+        if all(replaced) and decision.kind in ("new_total", "points"):
+            continue
         if decision.kind == "new_total":
             said.append(f"Points set to {text_of(decision.amount)}. {decision.reason}")
         elif decision.kind == "points":

@@ -25,7 +25,6 @@ from dslab.marks.holds.class_holds import (
 )
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import Outcome, mark_of, reasons_in
-from dslab.marks.identity.kept_attempts import platforms_name
 from dslab.marks.lateness import with_penalty
 from dslab.marks.manual_marks import Mark
 from dslab.marks.mark_tables import read_points
@@ -33,6 +32,7 @@ from dslab.marks.overrides import with_entries
 from dslab.marks.platforms.columns import platform_of
 from dslab.marks.platforms.headings import key, number_of
 from dslab.marks.platforms.lists import Listing, Target
+from dslab.marks.platforms.origins import platforms_name
 from dslab.marks.platforms.roster import Roster, fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.platforms.times import time_text
@@ -278,8 +278,8 @@ class _Reports:
             self.export = filling.export if filling else Export(source.path, "all" in self.section.texts("drop"))
             self.doubts = join_rules(source, self.export)
             column = filling.column if filling else self.export.last.get("column", work.name)
-            rules = self.export.to_apply(assignment, column)
             self.book, excused = self._book(filling)
+            rules = self.export.to_apply(assignment, column)
         self.raw = {one["name"]: one for one in results}
         if not all(map(_is_whole, results)):
             raise self.section.error(f"the results in {source.path} are damaged or are not worth any points; grade the "
@@ -352,6 +352,7 @@ class _Reports:
                     raise GradebookError(f"{path}: no column identifies the students; download the grading worksheet "
                                          "again")
                 book = book if book and book.rows == named.rows else named
+                self.export.note_worksheet(path)
             excused |= self.course.excused(book, None) if book and book.participants else set()
         if book and book.is_blind:
             self._inform("the worksheet hides the students' names; reveal their identities in Moodle, download it "

@@ -187,10 +187,11 @@ def _grade(options: argparse.Namespace, source: Path) -> int:
         return max(status, 2) if status else grade.run(options)
 
 
-def _download(week: Week, export: WeeklyExport) -> Download:
+def _download(week: Week, export: WeeklyExport, options: argparse.Namespace) -> Download:
     course = Class(week.plan.section).people if week.plan else None
     history = Export(week.reports, afresh=True).history
-    return Download(partial(find_absent, export.roster, course, history), export.roster)
+    find_kept = partial(find_absent, export.roster, course, history)
+    return Download(find_kept, export.roster, options.hand_ins, options.arguments)
 
 
 def _overview(reports: Path, exported: Exported | None) -> Overview:
@@ -200,9 +201,13 @@ def _overview(reports: Path, exported: Exported | None) -> Overview:
     return Overview(reports, list(exported.settled.entries.values()), waiting, exported.settled, exported.changes)
 
 
-def _print_files(reports: Path, export: WeeklyExport, exported: Exported | None) -> None:
-    if export.table and exported and not exported.upload:
-        print(f"\nopen: {front_page_in(reports)}\n{NO_UPLOAD}")
+def _print_files(overview: Overview, export: WeeklyExport, exported: Exported | None) -> None:
+    reports = overview.folder
+    states = {row["state"] for row in overview.rows}
+    is_unfilled = export.table and exported and not exported.upload
+    if is_unfilled or ("held" in states and "final" not in states):
+        reason = NO_UPLOAD if is_unfilled else "nothing to upload yet, because every mark is held"
+        print(f"\nopen: {front_page_in(reports)}\n{reason}")
         return
     archives = sorted(reports.glob("*-feedback.zip"))
     print(f"\n{exported.caution}" if exported and exported.caution else "")
@@ -274,7 +279,7 @@ def _run(options: argparse.Namespace) -> int:
     if week.reports.is_file():
         raise OutputError(f"{week.reports} is a file: pass a folder for the reports with --out")
     export = WeeklyExport(week, options)
-    options.out, options.download = week.reports, _download(week, export)
+    options.out, options.download = week.reports, _download(week, export, options)
     if questions := _sources(options.notebooks).get(name):
         refuse_handed_in([questions], options.hand_ins)
         options.download.add_reports = partial(_report_answers, questions)
@@ -290,8 +295,9 @@ def _run(options: argparse.Namespace) -> int:
         )
         hold_unexported(week.reports)
         return 2
-    print_summary(name, _overview(week.reports, exported), week.notes)
-    _print_files(week.reports, export, exported)
+    overview = _overview(week.reports, exported)
+    print_summary(name, overview, week.notes)
+    _print_files(overview, export, exported)
     return 2 if export.table and exported and not exported.upload else 0
 
 

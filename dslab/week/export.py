@@ -97,7 +97,10 @@ class WeeklyExport:
 
     def _has_holds(self) -> bool:
         """Tell whether the lecturer may want to decide a mark, for which an export must list the students."""
-        marks = map(mark_in, read_results(self.week.reports)[1])
+        hand_ins = read_results(self.week.reports)[1]
+        if any("absent" in hand_in for hand_in in hand_ins):
+            return True
+        marks = map(mark_in, hand_ins)
         return any(KINDS[kind].question for mark in marks if isinstance(mark, Held) for kind in mark.reasons)
 
     def run(self) -> gradebook.Exported | None:

@@ -25,6 +25,7 @@ from tests.semester.lab_class import (
     pack,
     plan,
     points,
+    text_of,
     totals,
     tutor,
     week,
@@ -192,6 +193,23 @@ def test_a_bonus_on_top_of_a_new_total_is_named_and_the_penalty_is_not():
     plan(entries=entry("adjustment", "a", "new_total = 12") + entry("adjustment", "a", "points = 3"))
     blackboard(("a", 12, HALF), B)
     assert points() == 15 and "added by hand: 3" in feedback() and "deducted" not in feedback()
+
+
+def test_the_final_page_names_no_points_that_a_total_has_replaced():
+    plan(entries=entry("adjustment", "a", "points = 3") + entry("adjustment", "c", "new_total = 11"))
+    blackboard(("a", 12, HALF), ("c", 12, HALF), B)
+    add_row("lab", "a", "total", "12.5")
+    week()
+    assert marks() == (12.5, 62.5)
+    for who in "ac":
+        assert re.findall(r"Points (set|added|deducted)", text_of(f"M/students/{who}.html")) == ["set"]
+
+
+def test_an_excused_student_without_a_hand_in_has_a_name_in_the_table_of_grades():
+    plan(entries=entry("excused", "a", ""))
+    blackboard(B)
+    row = read_table("lab/grades.csv")[-1]
+    assert (row["student_id"], row["last_name"], row["score"]) == ("a", "Student A", "EX")
 
 
 def test_an_excused_student_reads_of_no_penalty():

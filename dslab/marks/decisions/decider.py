@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
 from dslab.marks.decisions.answers import FROM_EARLIER_EDITION, IGNORE, OWNER, RIGHT, Answer, read_answers, student_in
@@ -21,7 +21,7 @@ from dslab.marks.decisions.facts import (
     team_of,
     uploads_with,
 )
-from dslab.marks.decisions.grounds import Grounds, automatic_grounds
+from dslab.marks.decisions.grounds import Grounds
 from dslab.marks.decisions.refusals import check_code_to_ignore, check_usable
 from dslab.marks.decisions.sheet import Sheet
 from dslab.marks.gradebook_rows import Settled, settle
@@ -38,19 +38,6 @@ from dslab.marks.text import visible
 _ABOUT_ATTEMPTS = (IGNORE, ATTEMPT, TIME, EXERCISE)  # in the order in which they act
 
 
-@dataclass
-class Upgrade:
-    """What an earlier edition has left, to be converted once.
-
-    Attributes:
-        confirmed: by kind of hold, the students whom a `confirm` line names.
-        exported: by student, their entry in that edition's last export.
-    """
-
-    confirmed: Mapping[str, Collection[int]] = field(default_factory=dict)
-    exported: Mapping[int, Mapping[str, Any]] = field(default_factory=dict)
-
-
 class Decider:
     """The decisions about one piece of work. `settle`, `note_facts` and `close` are called in this order.
 
@@ -65,11 +52,10 @@ class Decider:
         GradebookError: from any method, if a row cannot be meant as it is.
     """
 
-    def __init__(self, sheet: Sheet, work: str, roster: Roster, history: History, upgrade: Upgrade | None) -> None:
+    def __init__(self, sheet: Sheet, work: str, roster: Roster, history: History) -> None:
         self.sheet = sheet
         self.work = work
         self.roster = roster
-        self.upgrade = upgrade
         self._history = history
         self._notes: list[Doubt] = []
         self._answers = read_answers(sheet.rows_for(work), self._find, self._notes)
@@ -146,25 +132,23 @@ class Decider:
 
     def _broken_for_good(self, settled: Settled) -> set[str]:
         """Return the hand-ins that cannot be graded, and that the lecturer has accepted for all their owners."""
-        rows = {row for row in self._converted(settled, "problem") if "problem" in settled.doubts.holding(row)}
-        for answer in self._of_kind(RIGHT):
-            if answer.reason == "problem" and answer.student is not None:
-                changed = differences(answer.facts, facts_of(settled, answer.student), answer.bound_to)
-                if not changed and "problem" in settled.doubts.holding(answer.student):
-                    rows.add(answer.student)
+        rows = {row for row in self._accepted_problems(settled) if "problem" in settled.doubts.holding(row)}
         return {name for name, match in settled.matches.items() if match.rows and rows.issuperset(match.rows)}
 
-    def _converted(self, marks: Marks, kind: str) -> list[int]:
-        """A `confirm` line was written for the files that the earlier edition had."""
-        rows = self.upgrade.confirmed.get(kind, ()) if self.upgrade else ()
-        return [row for row in rows if _has_only_earlier_files(marks, row)]
+    def _accepted_problems(self, settled: Settled) -> Iterator[int]:
+        for answer in self._of_kind(RIGHT):
+            if answer.reason != "problem" or answer.student is None:
+                continue
+            if not differences(answer.facts, facts_of(settled, answer.student), answer.bound_to):
+                yield answer.student
+
+    def converted_holds(self, marks: Marks) -> list[tuple[str, int]]:
+        """Return the kind and the student of each hold that has ended without a row, and therefore needs one."""
+        return []
 
     def note_facts(self, marks: Marks) -> None:
         """Note what the semester file's adjustments are about, before they are entered."""
         self.facts = {row: self._facts_of(marks, row) for row in self.roster.students}
-        if self.upgrade:
-            for kind in self.upgrade.confirmed.keys() - {"too-high"}:  # `_keep_earlier_bonuses` converts that one
-                marks.doubts.confirm(kind, self._converted(marks, kind))
 
     def close(self, marks: Marks, most: float | None, extra_points: float) -> None:
         """Apply the other decisions, after all adjustments. No mark above `most` and `extra_points` stays final."""
@@ -190,20 +174,15 @@ class Decider:
             if sentences and row not in marks.excused:
                 student = visible(self.roster.called(row), 120)
                 marks.doubts.raise_doubt("regraded", [row], f"{student}: {', and '.join(sentences)}.")
-        self._keep_earlier_bonuses(marks)
-        raise_too_high(marks, self.roster, most, extra_points)
+        self._hold_too_high(marks, most, extra_points)
         self._confirm(marks)
         marks.doubts.extend(self._notes)
 
+    def _hold_too_high(self, marks: Marks, most: float | None, extra_points: float) -> None:
+        raise_too_high(marks, self.roster, most, extra_points)
+
     def _grounds_of(self, marks: Marks, row: int) -> Grounds:
-        hand_in: Mapping[str, Any] = marks.counted.get(row, {})
-        grounds = Grounds(self._stored.get(row, {}), self.facts[row], hand_in)
-        exported = self.upgrade.exported.get(row, {}) if self.upgrade else {}
-        if earlier := exported.get("grounds"):
-            grounds.take_over(earlier, automatic_grounds(hand_in), _has_only_earlier_files(marks, row))
-        elif "regraded" in exported.get("held", ()):  # the record has been deleted
-            grounds.forget()
-        return grounds
+        return Grounds(self._stored.get(row, {}), self.facts[row], marks.counted.get(row, {}))
 
     def _lapse_of_ignoring(self, answer: Answer, settled: Settled) -> list[str]:
         """A student may upload the same answers again, and mean it this time."""
@@ -224,17 +203,6 @@ class Decider:
         marks.amend({row: [{"now": answer.points(), "remark": answer.row["remark"]}]})
         marks.doubts.extend(kept)
         return self._lapse_of(answer, self.facts[row])
-
-    def _keep_earlier_bonuses(self, marks: Marks) -> None:
-        """An earlier edition held only an amount above the maximum, and not a sum."""
-        if not self.upgrade:
-            return
-        named = self._converted(marks, "too-high")
-        for row, hand_in in marks.counted.items():
-            was_final = "too-high" not in marks.doubts.holding(row) and _has_only_earlier_files(marks, row)
-            exported = self.upgrade.exported.get(row, {}).get("points")
-            if was_final or (row in named and exported in (None, hand_in["points"])):
-                marks.doubts.confirm("too-high", [row])
 
     def _confirm(self, marks: Marks) -> None:
         """End the holds that were answered with "right". If the facts have changed since, say so instead."""
@@ -267,21 +235,3 @@ class Decider:
         """Return by student what the next run needs to know about the adjustments."""
         stored = {row: grounds.to_store(isinstance(marks.mark(row), Final)) for row, grounds in self.grounds.items()}
         return {row: notes for row, notes in stored.items() if notes}
-
-
-def _has_only_earlier_files(marks: Marks, row: int) -> bool:
-    """Tell whether a student has uploaded nothing new since an edition without fingerprints graded their work."""
-    if not isinstance(marks, Settled):
-        return True
-    theirs = [marks.hand_ins[name] for name in marks.matching.claims.get(row, ())]
-    return all("former" in hand_in or "content" not in hand_in for hand_in in theirs)
-
-
-def upgrade_from(last: Mapping[str, Any], roster: Roster, confirmed: Mapping[str, Collection[int]]) -> Upgrade:
-    """Return what there is to convert. `last` is the earlier edition's export.json, if there is one."""
-    exported = {}
-    for student in last.get("students", ()):
-        rows = roster.find(student[part] for part in ("login", "mail", "id", "name"))
-        if len(rows) == 1:
-            exported[rows[0]] = student
-    return Upgrade({**confirmed, "team": roster.students}, exported)  # that edition raised no such doubt

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Protocol
 
@@ -28,7 +29,6 @@ _NUMBERS = {
     "score": "the score",
     "written": "the score for written answers",
     "late": "the number of days late",
-    "changes": "the list of adjustments",
     "uploads": "the number of uploads of those answers",
 }
 _FOLDERS = re.compile(r"\S*[/\\]")  # they depend on where a command is run
@@ -98,7 +98,7 @@ def uploads_with(settled: Settled, code: str) -> str:
     """Return the fact "uploads": how often the answers with this code have been uploaded, as far as is known."""
     matching = settled.matching
     names = [name for name in matching.codes if matching.codes[name] == code]
-    return str(sum(matching.timeline.uploads.get(name) or 1 for name in names))
+    return str(len(matching.listed.seen.get(code, ())) or len(names))
 
 
 def team_of(marks: Marks, row: int) -> list[int]:
@@ -130,18 +130,27 @@ def rule_facts(marks: Marks, kind: str, doubts: Iterable[Doubt]) -> Facts:
     return facts | {"notes": listed(map(code_for, details))}
 
 
-def differences(then: Facts, now: Facts, names: Iterable[str]) -> str:
+def differences(then: Facts, now: Facts, names: Collection[str]) -> str:
     """Say how these facts have changed, or return ""."""
     return ", and ".join(dict.fromkeys(_differences(then, now, names)))
 
 
-def _differences(then: Facts, now: Facts, names: Iterable[str]) -> Iterator[str]:
+def _differences(then: Facts, now: Facts, names: Collection[str]) -> Iterator[str]:
     for name in (name for name in names if name in now and then.get(name) != now[name]):
         if name not in then:
             yield "the facts that were noted with it are incomplete"
+        elif name == "changes":
+            yield from _new_adjustments(then[name], now[name], is_total="holds" in names)  # only a total rests on holds
         elif name in _NUMBERS:
-            yield f"{_NUMBERS[name]} was {then[name]}, is {now[name]}"
+            yield f"{_NUMBERS[name]} has changed from {then[name]} to {now[name]}"
         elif name not in _NEWS:
             yield "the rule has changed" if name == RULE else "another file counts"
         elif set(now[name].split()) - {*then[name].split(), NONE}:
             yield _NEWS[name]
+
+
+def _new_adjustments(then: str, now: str, is_total: bool) -> Iterator[str]:
+    before, after = (Counter(amounts.replace(NONE, "").split()) for amounts in (then, now))
+    yield from (f"an adjustment of {amount} has been removed" for amount in before - after)
+    effect = ", which is dropped if you keep or decide a total" if is_total else ""
+    yield from (f"an adjustment of {amount} has been added{effect}" for amount in after - before)

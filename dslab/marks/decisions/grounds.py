@@ -15,13 +15,16 @@ class Grounds:
     Args:
         stored: what `to_store` returned at the last run.
         facts: those of today.
+
+    Attributes:
+        then: by the label of each adjustment, the facts on which it was made.
     """
 
     def __init__(self, stored: Mapping[str, Any], facts: Facts, hand_in: Mapping[str, Any]) -> None:
         self._final: Facts | None = stored.get("final")
         self._facts = facts
         self._now = dict(_adjustments(hand_in, facts))
-        self._then = {label: self._when_made(label, stored.get("adjustments", {})) for label in self._now}
+        self.then = {label: self._when_made(label, stored.get("adjustments", {})) for label in self._now}
 
     def _when_made(self, label: str, stored: Mapping[str, Facts]) -> Facts:
         """A new adjustment answers the mark that the student saw last, although a new file may arrive with it."""
@@ -39,28 +42,15 @@ class Grounds:
             return then | {"written": now["written"]}
         return {name: then[name] for name in now if name in then}
 
-    def take_over(self, earlier: Mapping[str, str], automatic: Mapping[str, str], is_same_file: bool) -> None:
-        """Keep the holds that follow from the grounds of edition 2027.5, which were only the automatic points."""
-        for label in earlier.keys() & self._now.keys():
-            name = "checks" if "checks" in self._now[label] else "score"
-            if earlier[label] != automatic[label]:
-                self._then[label] = self._then[label] | {name: earlier[label]}
-            elif not is_same_file:
-                self._then[label] = self._then[label] | {"files": ""}
-
-    def forget(self) -> None:
-        """Let every adjustment lapse, because its facts are unknown."""
-        self._then = {label: {} for label in self._now}
-
     def lapsed(self) -> Iterator[str]:
         """Yield a sentence for each adjustment whose facts have changed."""
         for label, now in self._now.items():
-            if changed := differences(self._then[label], now, now):
+            if changed := differences(self.then[label], now, now):
                 yield f"since the {visible(label, 200)} was decided, {changed}"
 
     def to_store(self, is_final: bool) -> dict[str, Any]:
         """Return what the next run needs."""
-        stored: dict[str, Any] = {"adjustments": self._then} if self._then else {}
+        stored: dict[str, Any] = {"adjustments": self.then} if self.then else {}
         return stored | {"final": self._facts} if is_final else stored
 
 
@@ -69,7 +59,8 @@ def _is_alike(label: str, other: str) -> bool:
     return label.partition(' ("')[0] == other.partition(' ("')[0]
 
 
-def _marks_with_labels(hand_in: Mapping[str, Any]) -> Iterator[tuple[str, Mapping[str, Any]]]:
+def marks_with_labels(hand_in: Mapping[str, Any]) -> Iterator[tuple[str, Mapping[str, Any]]]:
+    """Yield each of a hand-in's adjustments after the words by which it is known."""
     for mark in (mark for mark in hand_in.get("added", ()) if "given" in mark):
         kind = "bonus" if mark["given"] >= 0 else "deduction"
         if "now" in mark:
@@ -80,12 +71,7 @@ def _marks_with_labels(hand_in: Mapping[str, Any]) -> Iterator[tuple[str, Mappin
 
 
 def _adjustments(hand_in: Mapping[str, Any], facts: Facts) -> Iterator[tuple[str, Facts]]:
-    for label, mark in _marks_with_labels(hand_in):
+    for label, mark in marks_with_labels(hand_in):
         names = OF_EXERCISE if "checks" in mark else OF_WHOLE
         own = facts | {"checks": automatic_points(hand_in, mark.get("checks"))}
         yield label, {name: own[name] for name in names if name in own}
-
-
-def automatic_grounds(hand_in: Mapping[str, Any]) -> dict[str, str]:
-    """Return the grounds as edition 2027.5 would note them today."""
-    return {label: automatic_points(hand_in, mark.get("checks")) for label, mark in _marks_with_labels(hand_in)}

@@ -26,7 +26,7 @@ _HOW_TO_ANSWER = {
     ATTEMPT: "Write the code of the attempt that counts",
     RULE: "Correct the rule",
 }
-_CONVERTED = "An earlier edition of dslab has made this mark final."
+CONVERTED = "An earlier edition of dslab has made this mark final."
 
 Details = dict[tuple[str, int], list[str]]  # by kind of hold and student
 
@@ -73,15 +73,11 @@ class _Asker:
 
     def converted(self) -> Iterator[Row]:
         """Yield a filled row for each hold that a line of an earlier edition has ended."""
-        if not self._decider.upgrade:
-            return
-        spared = _details(self._marks.doubts.spared, set(self._decider.facts))
-        for kind, row in sorted(spared):
-            if kind == "too-high" or row in self._decider.upgrade.confirmed.get(kind, ()):
-                facts = self._facts(kind, row) | {FROM_EARLIER_EDITION: "yes"}
-                converted = self._row(student_cell(self._roster, row), KINDS[kind].question, kind, _CONVERTED, facts)
-                converted.cells["decision"] = RIGHT
-                yield converted
+        for kind, row in self._decider.converted_holds(self._marks):
+            facts = self._facts(kind, row) | {FROM_EARLIER_EDITION: "yes"}
+            converted = self._row(student_cell(self._roster, row), KINDS[kind].question, kind, CONVERTED, facts)
+            converted.cells["decision"] = RIGHT
+            yield converted
 
     def rows(self, details: Details) -> Iterator[Row]:
         """Yield one row for a doubt about a rule, one for a doubt about a hand-in, and otherwise one per student."""
@@ -138,13 +134,16 @@ class _Asker:
         if not isinstance(marks, Settled) or question not in (ATTEMPT, TIME):
             return
         counted = marks.counted[row]["name"] if row in marks.counted else ""
-        for name in sorted(marks.matching.claims.get(row, ()), key=marks.matching.timeline.order.__getitem__):
+        for name in marks.matching.claims.get(row, ()):
             hand_in = marks.hand_ins[name]
             time = marks.times.get(name)
             when = f"at {time:%Y-%m-%d %H:%M}" if time else "at an unknown time"
+            if not time and (first := marks.matching.listed.first(marks.matching.codes[name])):
+                when += f" (an earlier worksheet said {first:%Y-%m-%d %H:%M})"
             worth = "cannot be graded" if "problem" in hand_in else f"gives {points_text(hand_in['points'])} points"
             if question == ATTEMPT or name == counted:
-                yield f"The attempt {marks.matching.codes[name]} ({name}) came {when}, and {worth}."
+                which = "kept attempt" if "absent" in hand_in else "attempt"
+                yield f"The {which} {marks.matching.codes[name]} ({name}) came {when}, and {worth}."
 
     def _points_so_far(self, row: int) -> str:
         hand_in = self._marks.counted.get(row)
@@ -153,6 +152,8 @@ class _Asker:
     def _evidence(self, kind: str, question: str, sentences: Sequence[str], so_far: str) -> str:
         cause = KINDS[kind].cause
         how = _HOW_TO_ANSWER.get(question, f"Write the points for {question}")
+        if kind == "worksheet":
+            how = "Download the worksheet again"
         if KINDS[kind].can_confirm:
             how += f', or write "{RIGHT}"'
             if so_far:

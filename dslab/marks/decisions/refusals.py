@@ -15,8 +15,8 @@ def check_code_to_ignore(answer: Answer, settled: Settled) -> None:
     """Raise GradebookError unless the code is one of the student's. Without a student, it may be any."""
     if answer.student is not None:
         _check_own_code(answer, settled)
-    elif answer.decision not in (*settled.matching.codes.values(), *settled.rules.attempts.downloads):
-        raise answer.error("no attempt or download has this code; copy one from the front page")
+    elif answer.decision not in settled.matching.codes.values():
+        raise answer.error("no attempt has this code; copy one from the front page")
 
 
 def check_usable(answers: Iterable[Answer], marks: Marks) -> None:

@@ -17,7 +17,7 @@ from dslab.marks.overrides import has_points
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student
 from dslab.marks.platforms.roster import Match, Roster
-from dslab.marks.results import MACHINE, Entry, has_no_full_sheet, unmarked
+from dslab.marks.results import MACHINE, Entry, has_no_full_sheet, is_only_kept, unmarked
 from dslab.marks.steps.rules import Rules
 from dslab.marks.text import points_text, visible
 
@@ -98,11 +98,15 @@ def is_placeholder(hand_in: Entry) -> bool:
     return "on_paper" in hand_in and "problem" in hand_in and "added" not in hand_in
 
 
+def _is_handed_in(hand_in: Entry) -> bool:
+    return not is_placeholder(hand_in) and not is_only_kept(hand_in)
+
+
 def hand_ins_by_row(settled: GradedClass) -> dict[int, list[str]]:
     """Return the names of the hand-ins that are, or may be, each student's."""
     names = defaultdict(list)
     for name, match in settled.matches.items():
-        if not is_placeholder(settled.hand_ins[name]):
+        if _is_handed_in(settled.hand_ins[name]):
             for row in match.rows:
                 names[row].append(name)
     return dict(names)
@@ -133,7 +137,7 @@ def to_identify(settled: GradedClass) -> list[str]:
     return [
         name
         for name, match in settled.matches.items()
-        if name not in roster.owners and not is_placeholder(settled.hand_ins[name]) and match.rows not in testers
+        if name not in roster.owners and _is_handed_in(settled.hand_ins[name]) and match.rows not in testers
     ]
 
 
@@ -178,7 +182,7 @@ def _why_none_counts(hand_ins: list[Entry]) -> list[str]:
     reasons = [reason for hand_in in hand_ins for reason in reasons_in(hand_in)]
     if "python" in reasons:
         return ["python"]
-    return ["whose"] if any(map(has_points, hand_ins)) else reasons
+    return [] if any(map(has_points, hand_ins)) else reasons  # `choose_attempts` has then asked which one counts
 
 
 def _without_a_hand_in(settled: GradedClass) -> Found:

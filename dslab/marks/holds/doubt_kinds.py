@@ -273,6 +273,13 @@ KINDS: dict[str, Kind] = {
         can_confirm=True,
         ends_with_zero=True,
     ),
+    "worksheet": Kind(
+        HOLD,
+        _LATENESS,
+        "the worksheet is older than the zip, so its times may be out of date; download the worksheet again",
+        question=RULE,
+        can_confirm=True,
+    ),
     "zone": Kind(
         HOLD,
         "Whether your hand-in was late, and by how much, depends on a time zone that is not confirmed yet.",
@@ -404,7 +411,6 @@ KINDS: dict[str, Kind] = {
     "late": Kind(INFORMATION, is_routine=True),
     "not-filled": Kind(INFORMATION, is_routine=True),  # why a hand-in fills no cell of the gradebook
     "several-files": Kind(INFORMATION, is_routine=True),
-    "absent": Kind(INFORMATION),  # the newest download lacks a hand-in
     "earlier-upload": Kind(INFORMATION),  # the platform shows a number for a mark that is held
     "column": Kind(INFORMATION),  # the gradebook's column may not be the one that was meant
     "output": Kind(INFORMATION),  # a page or a table could not be written, or lacks somebody
@@ -421,7 +427,6 @@ KINDS: dict[str, Kind] = {
     "ignored-files": Kind(INFORMATION),
     "versions": Kind(INFORMATION),  # which of a student's differing notebooks are graded
     "outdated": Kind(INFORMATION),  # the late days have changed the marks of other work
-    "withdrawn": Kind(INFORMATION),
     "rule": Kind(INFORMATION),  # how a rule or a table was applied, or that it had no effect
     "upload": Kind(INFORMATION),  # the platform lacks a mark that is final
     "integrity": Kind(INFORMATION),  # an entry of integrity.csv that changes no points

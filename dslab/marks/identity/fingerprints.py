@@ -25,6 +25,11 @@ def fingerprint_of(hand_in: Mapping[str, Any]) -> str:
     return str(hand_in.get("former") or hand_in.get("content") or hand_in.get("digest") or hand_in["name"])
 
 
+def attempt_code(hand_in: Mapping[str, Any], student: str) -> str:
+    """Return what a decision calls a hand-in. `student` is that of its `Origin`."""
+    return code_for(student, fingerprint_of(hand_in))
+
+
 def former_fingerprint(old: Mapping[str, Any], new: Mapping[str, Any]) -> str:
     """Return the fingerprint that a hand-in takes over from its earlier result, or "" if there is none."""
     if "content" in old:

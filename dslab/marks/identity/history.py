@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
-from datetime import datetime
 from functools import cached_property
 from typing import Any, NamedTuple
 
@@ -13,7 +12,6 @@ from dslab.marks.platforms.headings import key, plain
 from dslab.marks.platforms.roster import Roster
 
 Data = Mapping[str, Any]
-Listed = dict[str, dict[str, list[str]]]  # times, by student and upload
 
 
 class _Student(NamedTuple):
@@ -35,15 +33,13 @@ class History:
     """Everybody and every hand-in that was ever exported from a folder. `last` is its export.json.
 
     Attributes:
-        files: by hand-in, its file's digest and the time that the platform gave for that file, if both are known.
-        listed: by student and upload, the times that Moodle's worksheet had beside it; see `steps/timeline.py`.
+        files: every name that a hand-in has had.
     """
 
     def __init__(self, last: Mapping[str, Any] | None = None) -> None:
         last = last or {}
         stored = last.get("history", {})
-        self.files = {name: list(map(str, stamp)) for name, stamp in stored.get("files", {}).items()}
-        self.listed: Listed = stored.get("listed", {})
+        self.files = set(map(str, stored.get("files", ())))
         exported = [[student.get(part) or "" for part in _Student._fields] for student in last.get("students", ())]
         self._students = {_Student(*map(str, parts)) for parts in exported}
         counted = {student.hand_in for student in self._students}
@@ -100,33 +96,7 @@ class History:
         """Whether this was a student or a hand-in, and no row has them now."""
         return (self.knows(name) or name in self.files) and not (roster.find([name]) or self.rows(name, roster))
 
-    def _stamp(self, hand_in: Data, time: datetime | None) -> list[str]:
-        """A stamp is renewed only once the file and its time have both changed, in whichever order they arrive."""
-        names = (hand_in["name"], *reversed(hand_in.get("earlier_names", [])))
-        before = next(filter(None, map(self.files.get, names)), [])
-        if not time or "digest" not in hand_in:
-            return before
-        now = [hand_in["digest"], time.isoformat(" ")]
-        return now if set(before).isdisjoint(now) else before
-
-    def has_new_file(self, hand_in: Data) -> bool:
-        """Whether a hand-in's file is known to have changed."""
-        stamp = self._stamp(hand_in, None)
-        return bool(stamp) and "digest" in hand_in and hand_in["digest"] not in stamp
-
-    def time_of_unchanged_file(self, hand_in: Data) -> datetime | None:
-        """The time that the platform first gave for this very file, if it was exported before."""
-        stamp = self._stamp(hand_in, None)
-        return datetime.fromisoformat(stamp[1]) if stamp and hand_in.get("digest") == stamp[0] else None
-
-    def has_old_time(self, hand_in: Data, time: datetime) -> bool:
-        """Whether a hand-in's file has changed, and `time` is still that of the earlier file."""
-        return "digest" in hand_in and hand_in["digest"] not in self._stamp(hand_in, time)
-
-    def to_store(self, hand_ins: Mapping[str, Data], times: Mapping[str, datetime], listed: Listed) -> dict[str, Any]:
+    def to_store(self, hand_ins: Mapping[str, Data]) -> dict[str, Any]:
         """Returns the "history" of the next export.json."""
-        files = dict(self.files)
-        for name, hand_in in hand_ins.items():
-            for known_as in (*hand_in.get("earlier_names", ()), name):
-                files[known_as] = self._stamp(hand_in, times.get(name))
-        return {"students": sorted(self._students), "files": files, "listed": self.listed | listed}
+        earlier_names = {name for hand_in in hand_ins.values() for name in hand_in.get("earlier_names", ())}
+        return {"students": sorted(self._students), "files": sorted({*self.files, *hand_ins, *earlier_names})}

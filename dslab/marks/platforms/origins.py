@@ -21,6 +21,7 @@ _NAMES = {
 }
 _PATTERNS = {platform: re.compile(f"(?:^|/)(?P<prefix>{pattern})") for platform, pattern in _NAMES.items()}
 _PLATFORMS = (*_NAMES, "canvas")
+_ATTEMPT = re.compile(r" \(attempt [a-z]+\)$")
 
 
 @dataclass(frozen=True)
@@ -43,6 +44,21 @@ class Origin:
     prefix: str = ""
     time: datetime | None = None
     late: bool = False
+
+    @property
+    def canvas_file_number(self) -> int:
+        """678 for a name that begins with "annaek_12345_678_". Canvas numbers the files as they arrive."""
+        return int(self.prefix.split("_")[-2])
+
+
+def later_name(name: str, code: str) -> str:
+    """Return the name of an attempt that came under the same name as another one."""
+    return f"{name} (attempt {code})"
+
+
+def platforms_name(name: str) -> str:
+    """Return a hand-in's name as it is in the download or the folder."""
+    return _ATTEMPT.sub("", name)
 
 
 def origins(hand_ins: Sequence[Mapping[str, Any]]) -> dict[str, Origin]:
@@ -115,4 +131,4 @@ def _described(hand_in: Mapping[str, Any]) -> Origin:
     if "nbgrader_folder" in hand_in:
         login = hand_in["nbgrader_folder"].partition("/")[0]
         return Origin("nbgrader", login, (login,), prefix=hand_in["nbgrader_folder"], time=time)
-    return Origin("", name)
+    return Origin("", platforms_name(name))

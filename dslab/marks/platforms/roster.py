@@ -12,7 +12,7 @@ from itertools import accumulate
 from typing import Any, NamedTuple
 
 from dslab.marks.platforms.headings import WHO, cell_of, how_read, is_sum, key, kind_of
-from dslab.marks.platforms.origins import Origin
+from dslab.marks.platforms.origins import Origin, platforms_name
 from dslab.marks.platforms.tables import GradebookError, Rows
 from dslab.marks.platforms.times import time_of
 from dslab.marks.platforms.worksheet import Worksheet
@@ -289,13 +289,14 @@ class Roster:
         if origin.platform == "gradescope":
             each = list(map(self.submitter, hand_in["submitters"]))
             return Match([row for rows in each for row in rows], origin.student, all(len(rows) < 2 for rows in each))
-        rows = self.find([hand_in["name"]]) if origin.platform in ("", "canvas") else self.find(origin.names)
+        name = platforms_name(hand_in["name"])
+        rows = self.find([name]) if origin.platform in ("", "canvas") else self.find(origin.names)
         if origin.platform == "canvas":
             rows = self.find([origin.number], ["canvas" if "id" in self.headings else "id"]) or rows
         if rows or origin.platform:
             return Match(rows, origin.student, len(rows) == 1)
-        match = self._from_folder(hand_in["name"])
-        members = [] if match.rows else self.find([hand_in["name"], hand_in["name"].replace("-", " ")], ["group"])
+        match = self._from_folder(name)
+        members = [] if match.rows else self.find([name, name.replace("-", " ")], ["group"])
         return Match(members, origin.student, True) if members else match
 
     def submitter(self, known: Sequence[str]) -> list[int]:

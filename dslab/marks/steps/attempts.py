@@ -1,8 +1,8 @@
 """Chooses the hand-in that counts for each student.
 
-The last attempt counts, or the best if the lecturer says so, and of the files of one attempt, the best. An attempt in
-which nothing is answered never replaces one with answers, because it can only be the wrong copy. A decision
-goes before all of this.
+Of the present files, the last attempt counts, and of the files of one attempt, the best. An attempt in which nothing
+is answered never replaces one with answers, because it can only be the wrong copy. A decision goes before all of this,
+and only a decision lets a kept attempt count. The rule that the best attempt counts is such a decision.
 """
 
 from __future__ import annotations
@@ -36,17 +36,22 @@ def choose_attempts(
         for row in matching.matches[name].rows
     }
     counted: dict[int, Entry] = {}
-    replaced: dict[str, str] = {}
+    kept = {name for name, hand_in in hand_ins.items() if "absent" in hand_in}
+    replaced = {name: "" for name in kept if not (matching.matches[name].rows and rules.best)}
     for row, names in matching.claims.items():
-        graded = [hand_ins[name] for name in names if has_points(hand_ins[name])]
+        candidates = [name for name in names if rules.best or name not in kept]
+        graded = [hand_ins[name] for name in candidates if has_points(hand_ins[name])]
         decided = [name for name in names if matching.codes[name] in rules.decided.chosen]
         if decided:
-            replaced |= {name: decided[0] for name in names if name != decided[0]}
+            decided.sort(key=kept.__contains__)  # of the same answers, the present file gets the feedback
+            replaced |= dict.fromkeys(names, decided[0])
+            del replaced[decided[0]]
             if has_points(hand_ins[decided[0]]):
                 counted[row] = hand_ins[decided[0]]
         elif graded and row not in waiting and _is_one_student(row, graded, matching, log):
             counted[row] = chosen = _choose(row, graded, matching, rules.best, log)
-            replaced |= {other["name"]: chosen["name"] for other in graded if other is not chosen}
+            others = {other["name"] for other in graded} | set(names).difference(candidates)
+            replaced |= dict.fromkeys(others - {chosen["name"]}, chosen["name"])
     undecided = {name: hand_in for name, hand_in in hand_ins.items() if name not in replaced}
     replaced |= _set_aside_ungraded(undecided, counted, matching, log)
     replaced |= dict.fromkeys(matching.ignored, "")
@@ -59,12 +64,17 @@ def _is_one_student(row: int, graded: Sequence[Entry], matching: Matching, log: 
         return True
     both = " and ".join(visible(name, 120) for name in answered.values())
     detail = f"{both}: these hand-ins match the same student, so none counts until you decide which one does."
-    log.doubts.raise_doubt("whose", [row], detail)
+    platforms = {matching.origins[name].platform for name in answered.values()}
+    log.doubts.raise_doubt("attempt" if len(platforms) > 1 else "whose", [row], detail)
     return False
 
 
 def _when(hand_in: Entry, matching: Matching) -> float:
-    return matching.timeline.order[hand_in["name"]]
+    """Return a number that orders one student's attempts. Moodle and Canvas have only one attempt at a time."""
+    time = matching.origins[hand_in["name"]].time
+    if time:
+        return time.timestamp()
+    return -1 if "absent" in hand_in else 0
 
 
 def _choose(row: int, graded: Sequence[Entry], matching: Matching, best: bool, log: Log) -> Entry:
@@ -99,7 +109,7 @@ def _reasons_against(
         together: those of the `others` that came in the same attempt.
         rivals: those that would count if they had more points.
     """
-    better = [other for other in others if other["points"] > chosen["points"] and _earns_nothing(chosen, other)]
+    better = [other for other in others if other["points"] > chosen["points"] and earns_nothing(chosen, other)]
     if better:
         points = points_text(max(other["points"] for other in better))
         yield f"the last attempt counts, but it earns nothing, whereas an earlier one has {points} points"
@@ -109,10 +119,14 @@ def _reasons_against(
     if "exam" in chosen and any(other["points"] != chosen["points"] for other in together):
         yield "one attempt has several exams with different answers, so the best of them may be a guess"
     for rival in rivals:
-        waiting = unmarked(rival)
-        open_points = sum(check["max_points"] for check in rival.get("checks", ()) if check["id"] in waiting)
-        if rival["points"] + open_points > chosen["points"] and not unmarked(chosen):
+        if best_case(rival) > chosen["points"] and not unmarked(chosen):
             yield f"{visible(rival['name'], 120)} may be the best hand-in once its written answers are marked"
+
+
+def best_case(hand_in: Entry) -> float:
+    """Return the points that a hand-in would have if its unmarked answers got all of theirs."""
+    waiting = unmarked(hand_in)
+    return hand_in["points"] + sum(check["max_points"] for check in hand_in.get("checks", ()) if check["id"] in waiting)
 
 
 def _loses_by_lateness(last: Entry, earlier: Entry) -> bool:
@@ -125,8 +139,8 @@ def _loses_by_lateness(last: Entry, earlier: Entry) -> bool:
     return is_as_good and has_lost
 
 
-def _earns_nothing(last: Entry, earlier: Entry) -> bool:
-    """A written answer's mark can go to every attempt, so it does not hide that all checks have stopped passing."""
+def earns_nothing(last: Entry, earlier: Entry) -> bool:
+    """Tell whether an attempt has no points, or has only those of a written answer that all attempts share."""
 
     def earns_by_checks(hand_in: Entry) -> bool:
         return any(check["points"] for check in hand_in.get("checks", ()) if not by_hand(check))
@@ -161,7 +175,7 @@ def _is_corrected(failed: Entry, chosen: Entry, matching: Matching) -> bool:
     """Tell whether the file that counts came later, or came by hand in place of the platform's."""
     if matching.origins[failed["name"]].platform != matching.origins[chosen["name"]].platform:
         return True
-    return 0 < _when(failed, matching) < _when(chosen, matching)
+    return _when(failed, matching) < _when(chosen, matching)
 
 
 def _may_be_better(failed: Entry, chosen: Entry, matching: Matching) -> bool:

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from datetime import timedelta
 
-from dslab.marks.lateness import Deadline, days_late, is_late_by
+from dslab.marks.lateness import Deadline, is_late_by
 from dslab.marks.platforms.lists import TableDoubt, Target, information
 from dslab.marks.results import Entry
 from dslab.marks.steps.deadline_doubts import deadline_doubts, zone_doubt
@@ -18,6 +19,8 @@ from dslab.marks.steps.matching import Matching
 from dslab.marks.steps.measuring import Lateness
 from dslab.marks.steps.rules import Rules
 from dslab.marks.text import some, some_names, visible
+
+_FARTHEST = timedelta(days=60)  # that a decided time may be from its deadline
 
 
 def raise_lateness_doubts(
@@ -34,7 +37,7 @@ def raise_lateness_doubts(
     if deadline := rules.deadline:
         doubts = [
             *_extension_doubts(lateness, deadline, matching),
-            *_stale_times(hand_ins, lateness, deadline, matching, rules),
+            *_odd_decided_times(lateness, deadline, matching),
             *_missing_times(hand_ins, lateness, at_stake, matching),
             *_marked_late(lateness, at_stake),
             *deadline_doubts(deadline, lateness, replaced),
@@ -93,30 +96,19 @@ def _extension_doubts(lateness: Lateness, deadline: Deadline, matching: Matching
         yield _about("lateness", [name], detail)
 
 
-def _stale_times(
-    hand_ins: Mapping[str, Entry], lateness: Lateness, deadline: Deadline, matching: Matching, rules: Rules
-) -> Iterator[TableDoubt]:
-    """A file that is no kept attempt has only its latest time, and one of the two may be out of date."""
-    kept = {attempt.name for attempt in rules.attempts.attempts}
-    for name in sorted((hand_ins.keys() & lateness.measured) - {*kept, *matching.timeline.times, *lateness.decided}):
-        hand_in, time, called = hand_ins[name], lateness.measured[name], matching.called(name)
-        if not matching.origins[name].time and rules.history.has_old_time(hand_in, time):
+def _odd_decided_times(lateness: Lateness, deadline: Deadline, matching: Matching) -> Iterator[TableDoubt]:
+    """A slip in the year or the month would cost all points, or would excuse any lateness."""
+    for name in lateness.decided:
+        time = lateness.times[name]
+        due = lateness.extended.get(name, deadline.due)
+        distance = abs(deadline.zone.localize(time) - deadline.zone.localize(due))
+        # "On time" is noted as the usual deadline, from which an extension may be far away.
+        if time != deadline.due and distance > _FARTHEST:
             detail = (
-                f"{called}: the file has changed, but its submission time is still {time:%Y-%m-%d %H:%M}, so its "
-                "lateness may be wrong; unless you changed it yourself, download the worksheet and the hand-ins again."
+                f"{matching.called(name)}: the decided time, {time:%Y-%m-%d %H:%M}, is more than {_FARTHEST.days} days "
+                f"from the deadline, {due:%Y-%m-%d %H:%M}."
             )
             yield _about("lateness", [name], detail)
-        time_of_file = rules.history.time_of_unchanged_file(hand_in)
-        if not ((before := time_of_file or rules.times.get(name)) and days_late(time, before)):
-            continue
-        said = f"{called}: the submission time was {before:%Y-%m-%d %H:%M}, and is {time:%Y-%m-%d %H:%M} now"
-        until = lateness.extended.get(name)
-        if time_of_file:
-            yield _about("lateness", [name], f"{said}, but the file is the same; download the hand-ins again.")
-        elif not rules.history.has_new_file(hand_in):
-            yield information(f"{said}; make sure that the newer file was graded.")
-        elif deadline.days_late(time, until) and not deadline.days_late(before, until):
-            yield information(f"{said}, which is late; if you allowed a second attempt, grant an extension.")
 
 
 def _missing_times(
@@ -152,7 +144,7 @@ def _unread_extensions(hand_ins: Mapping[str, Entry], deadline: Deadline, matchi
     counting = [hand_in for hand_in in hand_ins.values() if "replaced_by" not in hand_in]
     penalised = [hand_in["name"] for hand_in in counting if hand_in.get("late", {}).get("penalty")]
     platforms = {matching.origins[name].platform for name in penalised}
-    if platforms - {"moodle", "canvas"} and deadline.penalty and not deadline.extensions:
+    if platforms - {"", "moodle", "canvas"} and deadline.penalty and not deadline.extensions:
         yield information(
             "extensions granted on the platform are not read from its download; if there are any, add them to the "
             "semester file."
@@ -163,14 +155,13 @@ def _disputes(
     hand_ins: Mapping[str, Entry], lateness: Lateness, deadline: Deadline | None, matching: Matching
 ) -> Iterator[TableDoubt]:
     """A deadline is typed both here and on the platform, so the two may disagree about who is late."""
-    listed_times = matching.roster.times()
 
     def is_listed(name: str) -> bool:
         """The platform's verdict is about the last upload."""
-        theirs = [listed_times[row] for row in matching.matches[name].rows if row in listed_times]
-        first_uploads = matching.timeline.times
-        is_earlier = name in first_uploads and bool(theirs) and first_uploads[name] not in theirs
-        return not is_earlier and name not in lateness.decided
+        if "absent" in hand_ins[name] or name in lateness.decided:
+            return False
+        listed_time = matching.listed.present.get(name)
+        return listed_time is None or listed_time == lateness.times.get(name)
 
     disputed = {
         name: words

@@ -9,17 +9,16 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import combinations_with_replacement, islice
 
-from dslab.marks.identity.fingerprints import code_for, fingerprint_of
+from dslab.marks.identity.fingerprints import attempt_code, fingerprint_of
 from dslab.marks.identity.history import History
-from dslab.marks.identity.kept_attempts import platforms_name
 from dslab.marks.platforms.canvas import with_canvas_users
 from dslab.marks.platforms.headings import key, plain
 from dslab.marks.platforms.lists import Scope, Target
-from dslab.marks.platforms.origins import Origin, origins
+from dslab.marks.platforms.origins import Origin, origins, platforms_name
 from dslab.marks.platforms.roster import Match, Roster
 from dslab.marks.results import ANOTHERS_EXAM, Entry
+from dslab.marks.steps.listed_times import ListedTimes, read_listed_times
 from dslab.marks.steps.rules import Rules
-from dslab.marks.steps.timeline import Timeline, TimelineMaker
 from dslab.marks.text import visible
 
 _WORD = re.compile(r"[^\W\d_]+|\d+")
@@ -45,7 +44,7 @@ class Matching:
     codes: Mapping[str, str] = field(default_factory=dict)
     fingerprints: Mapping[str, str] = field(default_factory=dict)
     ignored: Collection[str] = ()
-    timeline: Timeline = field(default_factory=Timeline)
+    listed: ListedTimes = field(default_factory=ListedTimes)
 
     @cached_property
     def claims(self) -> dict[int, list[str]]:
@@ -161,28 +160,20 @@ def match_students(results: Sequence[Entry], roster: Roster, rules: Rules) -> tu
         if "written_for" in hand_in:
             hand_ins[name], matches[name] = _for_its_owner(hand_in, matches[name], roster.find(hand_in["written_for"]))
     fingerprints = {name: fingerprint_of(hand_in) for name, hand_in in hand_ins.items()}
-    codes = {name: code_for(sources[name].student, fingerprints[name]) for name in hand_ins}
-    ignored = _ignored(codes, rules)
-    timeline = TimelineMaker(hand_ins, rules, ignored).make(sources, matches, roster)
+    codes = {name: attempt_code(hand_in, sources[name].student) for name, hand_in in hand_ins.items()}
+    ignored = {name for name, code in codes.items() if code in rules.decided.ignored}
+    listed = read_listed_times(hand_ins, sources, matches, codes, roster, rules)
     for name in ignored:
         matches[name] = matches[name]._replace(rows=[], clear=True)
         roster.owners[name] = []
     names_by_key = _names_by_key(hand_ins, sources, roster, history)
-    matching = Matching(roster, sources, matches, names_by_key, history, codes, fingerprints, ignored, timeline)
+    matching = Matching(roster, sources, matches, names_by_key, history, codes, fingerprints, ignored, listed)
     misread = {  # a group's name may end as "never_late" does, whereas Canvas writes capitals
         name: replace(origin, late=False)
         for name, origin in sources.items()
         if matching.is_canvas_group(name) and "_LATE_" not in origin.prefix
     }
     return replace(matching, origins=sources | misread), hand_ins
-
-
-def _ignored(codes: Mapping[str, str], rules: Rules) -> set[str]:
-    """Return the hand-ins that are ignored themselves, or that came only in ignored downloads."""
-    named = set(rules.decided.ignored)
-    ignored = {name for name, code in codes.items() if code in named}
-    ignored |= {attempt.name for attempt in rules.attempts.attempts if named.issuperset(attempt.downloads)}
-    return ignored & codes.keys()
 
 
 def _match(hand_in: Entry, origin: Origin, roster: Roster, history: History) -> Match:

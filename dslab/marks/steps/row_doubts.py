@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.overrides import has_points, lacks_short_answers
-from dslab.marks.results import Entry, unmarked, waiting_for_python
+from dslab.marks.results import Entry, is_only_kept, unmarked, waiting_for_python
 from dslab.marks.text import some, some_names, visible
 
 
@@ -20,7 +20,7 @@ def row_doubts(settled: Settled) -> Iterator[Doubt]:
     graded = {settled.matches[name].student for name, hand_in in settled.hand_ins.items() if has_points(hand_in)}
     for name, hand_in in settled.hand_ins.items():
         match = settled.matches[name]
-        if settled.is_set_aside(name):
+        if settled.is_set_aside(name) or is_only_kept(hand_in):
             continue
         if has_points(hand_in):
             yield from _unmatched(hand_in, settled)
@@ -114,7 +114,8 @@ def _odd_results(settled: Settled) -> Iterator[Doubt]:
 def _empty_rows(settled: Settled) -> Iterator[Doubt]:
     roster, told = settled.roster, {*settled.counted, *settled.excused}
     for name, match in settled.matches.items():
-        told.update(match.rows, _rows_by_name_only(name, settled))
+        if not is_only_kept(settled.hand_ins[name]) or any(map(settled.doubts.holding, match.rows)):
+            told.update(match.rows, _rows_by_name_only(name, settled))
     unchanged = "there is no hand-in, so the cell is unchanged."
     for row in (row for row in roster.students if row not in told):
         if roster.worksheet.has_submission(row):

@@ -28,7 +28,7 @@ class Decided:
     """The decisions that are about attempts, which they name by their codes.
 
     Attributes:
-        ignored: attempts and downloads.
+        ignored: attempts that take no part.
         chosen: attempts that count in place of the student's others.
         times: when an attempt came; None if it was on time.
     """
@@ -49,13 +49,12 @@ class Rules:
         strike: questions that are struck out.
         average: these get the share that a student has in the rest, not all their points.
         names, rows_for, accepted: as `Scope` takes them.
-        times: by hand-in, when it came, as far as an earlier gradebook has told.
-        granted: by hand-in, its own deadline in an earlier worksheet; None if that could not be read.
         proven: the tables that the last export could apply. A row of theirs that no longer fits stops nothing.
         expects_deadline: the course has a late penalty, so a missing deadline may be a slip.
         new_tables: those that no export has used. One that may mean something else is refused, not held.
         late_days: by row, how many days of lateness cost a student nothing.
         extra_points: by how much a mark may exceed the work's maximum.
+        worksheet_saved: when the platform's table was saved, in seconds since 1970; 0 if that is not known.
     """
 
     marks: Sequence[tuple[str, Rows]] = ()
@@ -65,9 +64,7 @@ class Rules:
     average: bool = False
     names: tuple[str, ...] = ()
     rows_for: str = ""
-    times: Mapping[str, datetime] = field(default_factory=dict)
     accepted: Sequence[str] = ()
-    granted: Mapping[str, datetime | None] = field(default_factory=dict)
     proven: Collection[str] = ()
     history: History = field(default_factory=History)
     expects_deadline: bool = False
@@ -75,4 +72,5 @@ class Rules:
     late_days: Mapping[int, int] = field(default_factory=dict)
     extra_points: float = 0
     attempts: KeptAttempts = field(default_factory=KeptAttempts)
+    worksheet_saved: float = 0
     decided: Decided = field(default_factory=Decided)

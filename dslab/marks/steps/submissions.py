@@ -5,28 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from dslab.marks.holds.doubts import Doubt
-from dslab.marks.results import Entry, is_blank
+from dslab.marks.results import Entry
 from dslab.marks.steps.matching import Matching
 from dslab.marks.text import visible
 
 
 def owner_doubts(hand_ins: Mapping[str, Entry], matching: Matching) -> Iterator[Doubt]:
     """Yield the students who have a hand-in, although a file that was named by hand suggests that it is not the one."""
-    files = {name: hand_in for name, hand_in in hand_ins.items() if not matching.origins[name].platform}
-    present = {file["digest"]: name for name, file in files.items() if "digest" in file and "absent" not in file}
-    for name, hand_in in files.items():
-        if name in matching.roster.owners or "on_paper" in hand_in:
+    for name, hand_in in hand_ins.items():
+        if matching.origins[name].platform or name in matching.roster.owners or hand_in.keys() & {"on_paper", "absent"}:
             continue
-        rows, shown = matching.matches[name].rows, visible(name, 120)
-        if not rows and (named := matching.rows_named_in(name)):
+        if not matching.matches[name].rows and (named := matching.rows_named_in(name)):
             yield Doubt("whose", tuple(named))
-        twin = present.get(hand_in.get("digest", "")) if "absent" in hand_in else None
-        if twin and not is_blank(hand_in):
-            detail = (
-                f'the hand-in "{shown}" seems to have been renamed "{visible(twin, 120)}"; if so, delete its earlier '
-                "result in the `finished` folder, and otherwise pass the hand-ins of the whole class."
-            )
-            yield Doubt("whose", tuple(rows), detail)
 
 
 def submission_doubts(counted: Mapping[int, Entry], matching: Matching) -> Iterator[Doubt]:

@@ -24,7 +24,7 @@ Data = dict[str, Any]
 def upgraded_export(record: Data) -> Data:
     """Return export.json with the keys that its edition did not write."""
     students = [{"held": [], **student} for student in record["students"]]
-    defaults: Data = {"weekly": False, "filled": "", "granted": {}}
+    defaults: Data = {"weekly": False, "filled": ""}
     return defaults | record | {"students": students}
 
 
