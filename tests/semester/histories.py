@@ -16,7 +16,7 @@ from random import Random
 from tempfile import TemporaryDirectory
 
 from tests.semester import lab_class as lab
-from tests.semester.deciding import add_row
+from tests.semester.deciding import add_row, decide
 
 STEPS = 7
 MOST, EXTRA, DUE_DAY = 20, 3, 10
@@ -135,12 +135,37 @@ def teams_are_symmetric(history, marks, _random):
 
 
 def empty_events_are_harmless(history, marks, random):
-    """A blank upload, the same answers once more, or an old download changes no mark in any work."""
+    """A blank upload, the same answers once more, or an old download costs no points in any work.
+
+    Blackboard's download has every attempt, so nothing changes. Moodle's lacks the attempt that counted, so the mark
+    may be held until the lecturer chooses that attempt or downloads again.
+    """
     day, text = history.uploads[-1]
     with in_a_copy():
         if history.is_moodle and random.random() < 0.4:
-            return history.grade(only=random.randrange(len(history.uploads))) == marks
-        return history.grade((day + 3, random.choice([lab.BLANK, text]))) == marks
+            from_old_download, *_ = history.grade(only=random.randrange(len(history.uploads)))
+            is_lower = from_old_download is not None and from_old_download < (marks[0] or 0)
+            return not is_lower and history.grade() == marks
+        counted = _code_of_final_attempt()
+        empty_upload = day + 3, random.choice([lab.BLANK, text])
+        after = history.grade(empty_upload)
+        if after == marks or not history.is_moodle:
+            return after == marks
+        if marks[0] is None:  # a hold may end only if no kept attempt has points
+            return after[0] is None or not any(ANSWERS[answers] for _, answers in history.uploads)
+        if after[0] is not None:
+            return False
+        if counted == "none":  # the total was decided beside a broken file
+            decide("lab", "regraded")
+        else:
+            add_row("lab", "a", "attempt", counted)
+        return history.grade(empty_upload) == marks
+
+
+def _code_of_final_attempt():
+    """Return the code of the attempt on which a's mark rests, or None if that mark is held."""
+    (students,) = json.loads(Path("lab/export/decisions.json").read_bytes())["works"].values()
+    return students.get("Student A (a)", {}).get("final", {}).get("counts")
 
 
 def no_entry_is_swallowed(history, marks, random):
