@@ -378,7 +378,7 @@ class Export:
         rules = asdict(self.rules) | {"late_penalty": self.rules.late_penalty or 0}
         if self.semester:
             self.semester |= {"semester": self._source(self.semester["semester"])}
-        replace(settled.rules.attempts, times=settled.matching.listed.to_store()).save(self.folder)
+        replace(settled.rules.attempts, times=settled.matching.listed.seen).save(self.folder)
         note_format(self.folder)
         out.write(FILE, json.dumps({
             "schema": SCHEMA, "assignment": assignment, "max_points": settled.most, "results_sha256": results,

@@ -195,7 +195,7 @@ def test_extensions_and_overrides_count_until_they_are_withdrawn(download, fill,
     assert imported() == SOLO | {39: 3.8}
 
 
-def test_extensions_count_in_the_final_marks_and_outlast_an_export_without_them(download, fill):
+def test_extensions_count_in_the_final_marks_but_are_not_remembered_without_a_worksheet(download, fill):
     download("solo-slim")
     shutil.copy(INPUTS / "solo-worksheet.csv", "w.csv")
     marks = final_marks('worksheet = "w.csv"\ndue = "2026-12-15 23:59"\nlate_penalty = 10')
@@ -203,8 +203,9 @@ def test_extensions_count_in_the_final_marks_and_outlast_an_export_without_them(
     fill(sheet("solo-worksheet"), *DUE)
     assert final_marks() == marks
     assert "an import overrides the grades" in fill(gradebook_with_extensions(), column="Assignment 2")
-    later = final_marks()
-    assert all(later[student] == marks[student] for student in ("s2", "s5", "s6"))
+    students = json.loads(Path("R/export.json").read_bytes())["students"]
+    assert all("time" in student["held"] for student in students if student["login"] in ("s2", "s5", "s6"))
+    assert final_marks('worksheet = "w.csv"\ndue = "2026-12-15 23:59"\nlate_penalty = 10') == marks
 
 
 def test_a_members_extension_counts_for_the_team(download, fill):
@@ -257,14 +258,15 @@ def test_an_override_counts_in_a_worksheet_of_its_group_alone(download, fill):
     assert imported() == {38: 14}
 
 
-def test_what_happened_after_the_download_is_named_and_reopening_costs_nothing(download, fill):
+def test_what_happened_after_the_download_is_named_and_a_reopened_hand_in_has_no_time(download, fill):
     download("solo-slim")
     assert "lists a submission" not in fill(sheet("solo-worksheet"), *DUE)
     later = sheet("solo-worksheet").replace("Tuesday, 15 December 2026, 8:00", "Wednesday, 30 December 2026, 8:00")
     assert "newer file" not in fill(later.replace("Submitted for grading", "Reopened", 1))
-    assert imported() == SOLO
+    assert imported() == without(42)
+    assert "an earlier worksheet said 2026-12-15 20:00" in Path("R/decisions.csv").read_text("utf-8")
     notes = fill(later.replace("Yes,-,", 'Yes,"Wednesday, 30 December 2026, 9:00 PM",'))
-    assert "Jürgen Müßig: the submission time was 2026-12-15 20:00" in notes
+    assert "its first upload at 2026-12-15 20:00" in notes
     assert notes.count("lists a submission; if") == 1
 
 

@@ -74,7 +74,7 @@ def test_marks_follow_a_new_name_and_a_former_student_stops_nobody(again, on_pag
     for students in ([ONE], [ONE, RENAMED], [ONE, RENAMED]):
         download(*students)
         assert ("attention" in again()) == (students == [ONE])
-        assert points("Grade") == ["10", "6"]
+        assert points("Grade") == ["10", "" if students == [ONE] else "6"]
 
     for name in ("class.csv", "worksheet.csv"):
         write(name, "\n".join(Path(name).read_text("utf-8").splitlines()[:2]))
@@ -113,6 +113,9 @@ def test_wrong_partial_and_interrupted_downloads_destroy_nothing(again, monkeypa
         again(status=130)
     download(ONE)
     again("--again add")
+    assert points("Grade") == ["6", ""]
+    download(ONE, TWO)
+    again()
     assert points("Grade") == ["6", "3"]
 
 
@@ -143,11 +146,11 @@ def test_a_sheet_counts_for_the_same_answer_in_a_later_upload(tmp_path, first, l
     ("old", "new", "is_kept"),
     [
         ("anna", "ben", True),
-        ("anna", "Anna Ek", False),
+        ("anna", "Anna Ek", True),
         ("Untitled", "anna", False),
-        ("anna_7_500_lab", "anna_LATE_7_777_lab-1", False),
+        ("anna_7_500_lab", "anna_LATE_7_777_lab-1", True),
         ("anna_7_500_lab", "ben", True),
-        ("anna_7_500_lab", "anna", False),
+        ("anna_7_500_lab", "anna", True),
         ("gone_9_500_lab", "ben_8_501_lab", False),
         (SECOND, FIRST, True),
     ],

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import sys
 from pathlib import Path
 
@@ -56,28 +57,28 @@ def code_of(day):
 
 
 @pytest.mark.parametrize(
-    ("uploads", "expected"),
+    ("uploads", "on_blackboard", "on_moodle"),
     [
-        ([(12, FULL)], 16),
-        ([(9, FULL), (13, FULL)], 20),
-        ([(9, FULL), (13, SAVED_AGAIN)], 20),
-        ([(8, FULL), (9, BLANK)], 20),
-        ([(8, FULL), (9, HALF)], 10),
-        ([(8, FULL), (9, HALF), (13, FULL)], 20),
-        ([(8, HALF), (12, FULL), (13, HALF)], 10),
-        ([(9, FULL), (13, notebook("return 1 + n"))], None),
+        ([(12, FULL)], 16, 16),
+        ([(9, FULL), (13, FULL)], 20, None),
+        ([(9, FULL), (13, SAVED_AGAIN)], 20, None),
+        ([(8, FULL), (9, BLANK)], 20, None),
+        ([(8, FULL), (9, HALF)], 10, 10),
+        ([(8, HALF), (12, FULL)], 16, 16),
+        ([(8, FULL), (9, HALF), (13, FULL)], 20, None),
+        ([(8, HALF), (12, FULL), (13, HALF)], 10, None),
+        ([(9, FULL), (13, notebook("return 1 + n"))], None, None),
     ],
-    ids=["late", "same file", "same answers", "blank", "worse", "A B A", "B A B", "as good but late"],
+    ids=["late", "same file", "same answers", "blank", "worse", "better", "A B A", "B A B", "as good but late"],
 )
-@pytest.mark.parametrize("platform", ["Blackboard", "Moodle", "Moodle, backwards"])
-def test_the_last_answers_count_from_their_first_upload(platform, uploads, expected):
+def test_the_last_answers_count_from_their_first_upload_if_the_download_has_it(uploads, on_blackboard, on_moodle):
     uploads = [("a", day, text) for day, text in uploads]
-    if platform == "Blackboard":
-        blackboard(*uploads, B)
-    else:
-        for upload in uploads if platform == "Moodle" else reversed(uploads):
-            moodle(upload, B)
-    assert points() == expected
+    blackboard(*uploads, B)
+    assert points() == on_blackboard
+    shutil.rmtree("lab")
+    for upload in uploads:
+        moodle(upload, B)
+    assert points() == on_moodle
 
 
 def test_the_best_attempt_may_be_one_that_moodle_no_longer_has():
@@ -138,14 +139,10 @@ def test_choosing_an_attempt_does_not_hide_one_that_arrives_with_the_decision():
     assert "new upload" in blackboard(*uploads, ("a", 10, FULL)) and points() is None
 
 
-def test_a_whole_download_can_be_ignored():
+def test_a_wrong_download_has_no_effect_once_the_right_one_is_passed():
+    moodle(("a", 9, HALF), ("b", 9, HALF))
     moodle(("a", 8, FULL), ("b", 8, FULL))
-    moodle(("a", 9, HALF), ("b", 9, HALF), ("c", 9, HALF))
-    code = json.loads(Path("lab/attempts/index.json").read_bytes())["last"]
-    assert code in text_of("lab/index.html")
-    add_row("lab", "", "ignore", code)
-    moodle(("a", 8, FULL), ("b", 8, FULL))
-    assert [points(who) for who in "abc"] == [20, 20, None]
+    assert [points(who) for who in "ab"] == [20, 20]
 
 
 def test_a_last_attempt_without_points_waits_for_a_decision():
@@ -170,8 +167,8 @@ def test_canvas_orders_attempts_by_their_numbers_and_may_rename_a_student():
     week()
     write("class.csv", CANVAS.replace("A, Student", "Z, Student"))
     pack({"zstudent_131_500_lab.ipynb": HALF, "bstudent_132_502_lab.ipynb": FULL})
-    week()
-    assert totals() == {"a": 100, "b": 100, "c": 0, "d": 0}
+    assert "from an older download" in week()
+    assert totals() == {"a": None, "b": 100, "c": 0, "d": 0}
 
 
 def test_a_number_in_the_name_of_a_file_renames_nobody():

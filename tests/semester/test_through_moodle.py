@@ -261,7 +261,7 @@ def test_of_two_files_moodle_gets_the_page_that_counts(lecturer, moodle, hw1):
 def test_a_second_attempt_is_late_until_it_gets_an_extension(lecturer, moodle, hw1):
     week(lecturer)
     moodle.reopen(hw1, 2)
-    assert week(lecturer) == [10, 4, None]
+    assert week(lecturer) == [10, None, None]  # the worksheet no longer has the time of that hand-in
     lecturer.hand_in(hw1, 2, RIGHT, days_late=7)
     lecturer.policies.remove("attempt")
     assert week(lecturer) == [10, 4, None] and lines_on(lecturer, 2, 4)  # it is held, since lateness would leave 3

@@ -109,7 +109,7 @@ class _OldReports:
             kept.attempts.append(Attempt(old["name"], old["about"], old["file"], old["problem"], saved))
         for name, time in self._export.get("times", {}).items():
             if name in self._sources and self._sources[name].platform == "moodle":
-                kept.times[self._codes[name]] = [time]
+                kept.times.setdefault(self._sources[name].student, {})[self._codes[name]] = [time]
         return kept
 
     def _present_form(self, row: Row) -> list[Row]:

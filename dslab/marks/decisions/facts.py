@@ -84,7 +84,7 @@ def facts_of(marks: Marks, row: int) -> Facts:
     for_exercises = [mark["points"] for mark in hand_in.get("added", ()) if "checks" in mark]
     written = [check for check in hand_in.get("checks", ()) if by_hand(check) and check["max_points"]]
     is_open = any(check["id"] in unmarked(hand_in) for check in written)
-    return {
+    facts = {
         "files": listed(matching.codes[other] for other in answered),
         "counts": counts,
         "checks": checks,
@@ -92,13 +92,17 @@ def facts_of(marks: Marks, row: int) -> Facts:
         "written": OPEN if is_open else points_text(total(check["points"] for check in written)),
         "late": points_text(hand_in.get("late", {}).get("days", 0)),
     }
+    # With this fact, a row that corrects a decided time does not seem to contradict the row that has set it.
+    if time := marks.rules.decided.times.get(counts):
+        facts["at"] = f"{time:%Y-%m-%d %H:%M}"
+    return facts
 
 
 def uploads_with(settled: Settled, code: str) -> str:
     """Return the fact "uploads": how often the answers with this code have been uploaded, as far as is known."""
     matching = settled.matching
     names = [name for name in matching.codes if matching.codes[name] == code]
-    return str(len(matching.listed.seen.get(code, ())) or len(names))
+    return str(sum(len(matching.listed_times(name)) or 1 for name in names))
 
 
 def team_of(marks: Marks, row: int) -> list[int]:

@@ -138,8 +138,8 @@ class _Asker:
             hand_in = marks.hand_ins[name]
             time = marks.times.get(name)
             when = f"at {time:%Y-%m-%d %H:%M}" if time else "at an unknown time"
-            if not time and (first := marks.matching.listed.first(marks.matching.codes[name])):
-                when += f" (an earlier worksheet said {first:%Y-%m-%d %H:%M})"
+            if not time and (earlier := marks.matching.listed_times(name)):
+                when += f" (an earlier worksheet said {earlier[0]:%Y-%m-%d %H:%M})"
             worth = "cannot be graded" if "problem" in hand_in else f"gives {points_text(hand_in['points'])} points"
             if question == ATTEMPT or name == counted:
                 which = "kept attempt" if "absent" in hand_in else "attempt"

@@ -40,10 +40,10 @@ class Attempt:
 
 @dataclass
 class KeptAttempts:
-    """All attempts at one piece of work. `times` has, by an attempt's code, those that Moodle has listed for it."""
+    """All attempts at one piece of work. `times` has those that Moodle has listed, by student and attempt's code."""
 
     attempts: list[Attempt] = field(default_factory=list)
-    times: dict[str, list[str]] = field(default_factory=dict)
+    times: dict[str, dict[str, list[str]]] = field(default_factory=dict)
 
     def save(self, reports: Path) -> None:
         """Write the list into a folder of reports, unless it is empty. Raises OSError."""

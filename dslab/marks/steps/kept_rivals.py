@@ -79,7 +79,7 @@ def _is_older(name: str, other: str, lateness: Lateness, matching: Matching) -> 
 def _kept_time(present: Entry, lateness: Lateness, matching: Matching, rules: Rules) -> Iterator[str]:
     """Yield a reason if Moodle has listed the same answers before, at a time that would cost less."""
     name, deadline = present["name"], rules.deadline
-    first = matching.listed.first(matching.codes[name])
+    first = min(matching.listed_times(name), default=None)
     if not (deadline and first and "late" in present) or name in lateness.decided:
         return
     if deadline.days_late(first, lateness.extended.get(name)) < lateness.days[name]:

@@ -7,8 +7,8 @@ zip and lists only each student's last upload.
 from __future__ import annotations
 
 import math
-from collections import defaultdict
 from collections.abc import Mapping
+from copy import deepcopy
 from dataclasses import dataclass, field
 from datetime import datetime
 
@@ -29,22 +29,14 @@ class ListedTimes:
 
     Attributes:
         present: by name, the worksheet's time for each hand-in of the present download.
-        seen: by code, every time that a worksheet has listed for these answers while it fitted its zip.
+        seen: as in `KeptAttempts`, with the present times unless the worksheet does not fit the zip.
         saved: by name, when the download or file that had a hand-in was saved, in seconds since 1970.
     """
 
     present: dict[str, datetime] = field(default_factory=dict)
-    seen: dict[str, set[datetime]] = field(default_factory=dict)
+    seen: dict[str, dict[str, list[str]]] = field(default_factory=dict)
     saved: dict[str, float] = field(default_factory=dict)
     doubts: list[Doubt] = field(default_factory=list)
-
-    def first(self, code: str) -> datetime | None:
-        """Return the earliest time that was listed for the answers with this code."""
-        return min(self.seen.get(code, ()), default=None)
-
-    def to_store(self) -> dict[str, list[str]]:
-        """Return the `times` of `KeptAttempts`."""
-        return {code: [time.isoformat(" ") for time in sorted(times)] for code, times in self.seen.items()}
 
 
 def read_listed_times(
@@ -56,23 +48,17 @@ def read_listed_times(
     rules: Rules,
 ) -> ListedTimes:
     """Return the times in the worksheet, beside those that were kept. All mappings are by the hand-ins' names."""
-    kept_times = {code: set(map(datetime.fromisoformat, times)) for code, times in rules.attempts.times.items()}
-    listed = ListedTimes(seen=dict(kept_times))
+    listed = ListedTimes(seen=deepcopy(rules.attempts.times))
     for attempt in rules.attempts.attempts:
         if "digest" in hand_ins.get(attempt.name, {}):  # otherwise `grade` has since read a file of that name
             listed.saved[attempt.name] = attempt.saved
     zone = rules.deadline.zone if rules.deadline else CourseZone()
     times_by_row = roster.times()
     first_upload = min(map(zone.timestamp, times_by_row.values()), default=math.inf)
-    from_moodle = [name for name in hand_ins if sources[name].platform == "moodle"]
-    present = [name for name in from_moodle if "absent" not in hand_ins[name]]
+    present = [name for name in hand_ins if sources[name].platform == "moodle" and "absent" not in hand_ins[name]]
     zip_saved = max((listed.saved.get(name, 0) for name in present), default=0)
-    old_worksheet = _old_worksheet(zip_saved, roster, rules)
+    old_worksheet = _old_worksheet(zip_saved, roster, rules) if times_by_row else []
     listed.doubts += old_worksheet
-    taken: dict[str, set[datetime]] = defaultdict(set)
-    for name in from_moodle:
-        taken[sources[name].student] |= kept_times.get(codes[name], set())
-
     for name in present:
         rows = tuple(matches[name].rows) if matches[name].clear else ()
         time = next((times_by_row[row] for row in rows if row in times_by_row), None)
@@ -80,28 +66,31 @@ def read_listed_times(
             continue
         listed.present[name] = time
         student = visible(sources[name].names[0], 120)
-        own_times = kept_times.get(codes[name], set())
+        text = time.isoformat(" ")
+        kept_times = rules.attempts.times.get(sources[name].student, {})
+        codes_then = [code for code, times in kept_times.items() if text in times]
         # A zip that seems older than every upload has a date that is hard to believe.
         if first_upload <= listed.saved.get(name, math.inf) < zone.timestamp(time):
             detail = f"{student}: Moodle lists an upload at {time:%Y-%m-%d %H:%M}, but the zip is older than that."
             listed.doubts.append(Doubt("download", rows, detail))
-        elif old_worksheet:
+        elif old_worksheet or codes[name] in codes_then:
             continue
-        elif time in taken[sources[name].student] - own_times and not is_blank(hand_ins[name]):
+        elif codes_then and not is_blank(hand_ins[name]):
             detail = (
                 f"{student}: the file has changed, but its submission time is still {time:%Y-%m-%d %H:%M}; unless you "
                 "changed it yourself, download the worksheet and the hand-ins again."
             )
             listed.doubts.append(Doubt("attempt", rows, detail))
         else:
-            listed.seen[codes[name]] = own_times | {time}
+            seen = listed.seen.setdefault(sources[name].student, {})
+            seen[codes[name]] = [*kept_times.get(codes[name], ()), text]
     return listed
 
 
 def _old_worksheet(zip_saved: float, roster: Roster, rules: Rules) -> list[Doubt]:
     """Return a doubt about the whole class if the zip may have late uploads that the worksheet does not list."""
     deadline = rules.deadline
-    if not (deadline and deadline.penalty and roster.participants and rules.worksheet_saved):
+    if not (deadline and deadline.penalty and rules.worksheet_saved):
         return []
     if zip_saved <= max(deadline.zone.timestamp(deadline.due), rules.worksheet_saved + _HOUR):
         return []

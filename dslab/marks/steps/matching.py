@@ -6,6 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from functools import cached_property
 from itertools import combinations_with_replacement, islice
 
@@ -67,6 +68,11 @@ class Matching:
         if self.claims[rows[0]] == [name]:
             return self.student(rows[0])
         return f"{self.student(rows[0])} (attempt {self.codes[name]})"
+
+    def listed_times(self, name: str) -> list[datetime]:
+        """Return every time that Moodle has listed for a hand-in's answers, the earliest first."""
+        seen = self.listed.seen.get(self.origins[name].student, {})
+        return sorted(map(datetime.fromisoformat, seen.get(self.codes[name], ())))
 
     def rows_of(self, target: Target) -> list[int]:
         """Return the rows of everybody whom a row of a table means."""

@@ -82,8 +82,8 @@ def _of_first_uploads(
         origin = matching.origins[name]
         is_kept = "absent" in hand_in
         chosen = is_chosen(name, matching, rules)
-        kept_time = matching.listed.first(matching.codes[name]) if is_kept or chosen else None
-        if time := origin.time or kept_time or matching.listed.present.get(name):
+        kept_times = matching.listed_times(name) if is_kept or chosen else []
+        if time := origin.time or min(kept_times, default=matching.listed.present.get(name)):
             measured[name] = time
         # Neither a kept attempt nor a file from elsewhere lends its time to a present hand-in.
         owner = matching.matches[name].student
