@@ -30,10 +30,10 @@ from dslab.exams.question import POINTS
 from dslab.exams.scoring import read_answer, share
 from dslab.exams.typed import ABSENT, is_table, typed_rows
 from dslab.exams.written_sources import Problem
+from dslab.grading.assignment_record import AssignmentRecord, fingerprint_at
 from dslab.grading.attempts import as_entries, note_contents
 from dslab.grading.cli import collect_class, outcome_text
 from dslab.grading.download import Download
-from dslab.grading.reading.assignment_record import AssignmentRecord, fingerprint_at
 from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, notebook_of
 from dslab.grading.reading.handed_in import Reader

@@ -20,11 +20,11 @@ from dslab.common.disk_space import why_no_room
 from dslab.common.limits import ANSWER_SECONDS, MB
 from dslab.common.memory import free_bytes
 from dslab.common.outputs import OutputError
+from dslab.grading.assignment_record import AssignmentRecord, assignment_fingerprint, stamp_of
 from dslab.grading.attempts import note_contents
 from dslab.grading.download import Download
 from dslab.grading.own_code import is_confirmed_as_own, is_in_own_course
 from dslab.grading.reading.assignment import assignment_of, read_assignment, read_instructors
-from dslab.grading.reading.assignment_record import AssignmentRecord, assignment_fingerprint, stamp_of
 from dslab.grading.reading.collection import collect
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
 from dslab.grading.reading.discovery import Found, find_hand_ins
@@ -251,6 +251,12 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
                                  seconds=graded.seconds, waiting=waiting,
                                  export_follows=options.export_follows and not graded.stopped)
         record.save(out)
+    return _conclude(options, graded, archives, len(found))
+
+
+def _conclude(options: argparse.Namespace, graded: Graded, archives: Sequence[Path], count: int) -> int:
+    """Tells how grading a class of `count` hand-ins has ended, and returns the exit status."""
+    download: Download | None = getattr(options, "download", None)
     if not download:
         _print_points(graded)
     for name, why in sorted(graded.unmarked.items()):
@@ -261,7 +267,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         _print_files(graded, options.out, archives)
     _advise_newer_python(graded, options.arguments)
     if graded.stopped:
-        print(f"{graded.stopped}: {len(graded.results)} of {len(found)} hand-ins are in the reports", file=sys.stderr)
+        print(f"{graded.stopped}: {len(graded.results)} of {count} hand-ins are in the reports", file=sys.stderr)
         return 130 if graded.interrupted else 1
     return 0
 

@@ -23,7 +23,7 @@ from dslab.semester import pages, tables
 from dslab.semester.deciders import LAST_RUN
 from dslab.semester.final_upload import RECORDS, FinalUpload
 from dslab.semester.new_file import MODULE, new_file
-from dslab.semester.people import Class
+from dslab.semester.people import CheckAssignment, Class
 from dslab.semester.plan import Plan, read_plan
 from dslab.semester.scores import read_scores
 from dslab.semester.slips import find_slips
@@ -80,11 +80,11 @@ def _save_decisions(course: Class, folder: Path) -> Iterator[str]:
     yield from filter(None, (sheet.save() for sheet in course.sheets.values()))
 
 
-def _run(file: Path, folder: Path) -> None:
+def _run(file: Path, folder: Path, check_assignment: CheckAssignment | None) -> None:
     """Nothing is written until all is read, and the record of the run comes last."""
     plan = read_plan(file)
     inputs = _inputs(plan, file, folder)
-    course = Class(plan.section, plan.folders, folder)
+    course = Class(plan.section, plan.folders, folder, check_assignment)
     scores = read_scores(plan, course)
     scores.doubts[""].extend(find_slips(plan, course, scores))
     marks = {row: mark_of(plan, {work: ones[row] for work, ones in scores.of.items()}, scores.bonuses.get(row, ()))
@@ -135,7 +135,7 @@ def _with_pasted_hint(message: str, file: Path) -> str:
     return message
 
 
-def main(argv: Sequence[str] | None = None) -> int:
+def main(argv: Sequence[str] | None = None, check_assignment: CheckAssignment | None = None) -> int:
     """Returns 0, also if marks are provisional; or 2 if a file cannot be used."""
     options = _parser().parse_args(sys.argv[1:] if argv is None else argv)
     try:
@@ -145,7 +145,7 @@ def main(argv: Sequence[str] | None = None) -> int:
             raise OutputError(f"--notebooks can only be used with --new, since {options.file} already lists the work; "
                               "omit it")
         else:
-            _run(options.file, options.out)
+            _run(options.file, options.out, check_assignment)
     except (GradebookError, OutputError) as error:
         print(_with_pasted_hint(str(error), options.file), file=sys.stderr)
         return 2

@@ -27,6 +27,7 @@ def for_reports(source: Source, work: Work, course: Class, people: People, expor
     course.sheets[source.path.resolve()] = sheet
     export.sheet = sheet
     name = name_in_sheet(source, work) if course.is_shared(source.path) else ""
+    follow_renaming(source, sheet, name)
     if sheet.has_record:
         return Decider(sheet, name, people, export.history)
     return ConvertingDecider(sheet, name, people, export.history, export.last, _confirmed(source, course, people))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from datetime import datetime
 from difflib import get_close_matches
@@ -27,6 +27,7 @@ from dslab.marks.text import some
 from dslab.semester.plan import Confirmation, Section, Source, Work, quoted
 
 _HEADINGS = ["Student ID", "Login", "Email", "Name", "Team"]
+CheckAssignment = Callable[[Path, Path | None], Doubt | None]  # takes a folder of reports and its `assignment`
 
 
 @contextmanager
@@ -183,9 +184,9 @@ class Class:
     """
 
     def __init__(self, top: Section, folders: Mapping[Path, Sequence[tuple[Work, Source]]] | None = None,
-                 out: Path | None = None) -> None:
+                 out: Path | None = None, check_assignment: CheckAssignment | None = None) -> None:
         self.sheets: dict[Path, Sheet] = {}
-        self.out, self._top = out, top
+        self.out, self._top, self.check_assignment = out, top, check_assignment
         self._folders = folders or {}
         self.has_late_penalty = bool(top.number("late_penalty"))
         self.doubts: dict[str, Doubt] = {}

@@ -9,7 +9,7 @@ from fractions import Fraction
 
 from dslab.common.outputs import is_same
 from dslab.marks.gradebook_rows import Settled
-from dslab.marks.holds.class_holds import too_high
+from dslab.marks.holds.class_holds import hand_ins_by_row, too_high
 from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.platforms.headings import key
 from dslab.semester.deciders import on_confirm_lines
@@ -19,7 +19,6 @@ from dslab.semester.people import Class
 from dslab.semester.plan import Decision, Plan, Source, Work, quoted
 from dslab.semester.renamed_work import refuse_renaming
 from dslab.semester.sources import ABSENT, Filling, Points, Read, exact, read_source
-from dslab.semester.stale import stale_doubts
 
 ENOUGH = 5  # students, for their results to say something about the file
 _ENDED_BY_ZERO = {name for name, kind in KINDS.items() if kind.ends_with_zero}
@@ -73,9 +72,8 @@ def read_sitting(
         export = reads[-1].export
         if plan.late_days and export and export.rules.late_penalty and not (source.due and source.late_penalty):
             raise source.section.error("`late_days` needs this work's `due` and `late_penalty` in the file; add them")
-        marks = reads[-1].marks
-        if isinstance(marks, Settled) and not is_for_lateness:
-            marks.doubts.extend(stale_doubts(source, marks))
+        if isinstance(reads[-1].marks, Settled) and not is_for_lateness:
+            _hold_stale_results(source, course, reads[-1].marks)
         _open_decisions(source, reads[-1])
     registered = set(course.named(work.section.texts("students"), work.section))
     sitting = Sitting(work, reads, by_student(decisions, course, reads), registered, set())
@@ -92,6 +90,12 @@ def read_sitting(
             refuse_renaming(plan, source, read.decider, read.marks)
     _hold_high_sums(sitting)
     return sitting
+
+
+def _hold_stale_results(source: Source, course: Class, marks: Settled) -> None:
+    if course.check_assignment and (doubt := course.check_assignment(source.path, source.section.path("assignment"))):
+        rows = {*hand_ins_by_row(marks), *marks.counted} - marks.excused
+        marks.doubts.raise_doubt(doubt.kind, rows if doubt.kind == "stale" else (), doubt.detail)
 
 
 def _open_decisions(source: Source, read: Read) -> None:

@@ -18,7 +18,7 @@ from dslab.marks.text import some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
 from dslab.semester.deciders import check_works
-from dslab.semester.people import Class, People, told_at
+from dslab.semester.people import CheckAssignment, Class, People, told_at
 from dslab.semester.plan import Plan, Source, Work, read_plan
 from dslab.semester.rules import join_rules, not_in_file
 from dslab.semester.scores import settle_folder
@@ -100,8 +100,8 @@ def _is_for(source: Source, name: str) -> bool:
 class SemesterColumn:
     """The column of one folder of reports, as the semester file decides it. It is `gradebook`'s `Semester`."""
 
-    def __init__(self, plan: Plan, pieces: Sequence[tuple[Work, Source]]) -> None:
-        self.plan, self.pieces, self.course = plan, pieces, Class(plan.section, plan.folders)
+    def __init__(self, plan: Plan, pieces: Sequence[tuple[Work, Source]], check: CheckAssignment | None) -> None:
+        self.plan, self.pieces, self.course = plan, pieces, Class(plan.section, plan.folders, None, check)
         self.work = pieces[0][0].name
 
     def join(self, export: Export) -> None:
@@ -158,13 +158,15 @@ class SemesterColumn:
             export.flags = not_in_file(export.flags, self.pieces[0][1], export)
 
 
-def semester_of(reports: Path, given: Path | None = None) -> SemesterColumn | None:
+def semester_of(
+    reports: Path, given: Path | None = None, check: CheckAssignment | None = None
+) -> SemesterColumn | None:
     """Return a folder's column by the given semester file, by that of its last export, or by one nearby."""
     if given:
         plan = read_plan(given, check_paths=False)
         if reports.resolve() not in plan.folders:
             raise GradebookError(f"{given}: no work has {reports} as its `reports`; add its entry")
-        return SemesterColumn(plan, plan.folders[reports.resolve()])
+        return SemesterColumn(plan, plan.folders[reports.resolve()], check)
     above = [folder / "semester.toml" for folder in reports.resolve().parents if folder != Path.cwd()]
     recorded = Export(reports, afresh=True).last.get("semester")
     files = [Path(os.path.normpath(reports.resolve() / recorded))] if recorded else []
@@ -172,7 +174,7 @@ def semester_of(reports: Path, given: Path | None = None) -> SemesterColumn | No
         # A faulty file may have rules for these reports, so its error must stop the export.
         plan = read_plan(file, check_paths=False)
         if pieces := plan.folders.get(reports.resolve()):
-            return SemesterColumn(plan, pieces)
+            return SemesterColumn(plan, pieces, check)
     if recorded:
         raise GradebookError(
             f"{files[0]} had the rules for {reports}, but it is missing or no longer names that folder; restore it, or "

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
+from dslab.authoring.stale_results import check_assignment
 from dslab.common.outputs import is_same
 from dslab.marks import cli as gradebook
 from dslab.marks.export_record import Export
@@ -64,9 +65,9 @@ class WeeklyExport:
         options.reports, options.gradebook, options.column, options.out = reports, table, column, reports / filled
         options.notes = ()
         if self.week.plan and self.week.counted:
-            options.semester = SemesterColumn(self.week.plan, self.week.counted)
+            options.semester = SemesterColumn(self.week.plan, self.week.counted, check_assignment)
         else:
-            options.semester = semester_of(reports) if "semester" in self.kept.last else None
+            options.semester = semester_of(reports, None, check_assignment) if "semester" in self.kept.last else None
         return options
 
     def _earlier_table(self) -> Path | None:

@@ -5,12 +5,13 @@ from __future__ import annotations
 import argparse
 from collections.abc import Sequence
 
+from dslab.authoring.stale_results import check_assignment
 from dslab.marks import cli
 from dslab.semester.weekly import semester_of
 
 
 def _complete(options: argparse.Namespace) -> None:
-    options.semester = semester_of(options.reports, options.semester_file)
+    options.semester = semester_of(options.reports, options.semester_file, check_assignment)
 
 
 def main(argv: Sequence[str] | None = None) -> int:

@@ -116,11 +116,11 @@ def test_a_row_that_cannot_be_meant_is_refused(cells, reason):
     assert done.status == 2 and reason in done.said
 
 
-def test_a_member_without_a_hand_in_is_held_if_two_others_have_uploaded():
+def test_a_member_without_a_hand_in_gets_the_last_upload_of_the_team():
     plan(top='teams = "class.csv"')
     write_class(a="owls", b="bats", c="owls", d="owls")
     blackboard(("a", 8, HALF), ("c", 9, FULL), B)
-    assert totals()["d"] is None
+    assert totals()["d"] == 100
 
 
 def test_the_teams_of_later_work_do_not_change_earlier_marks():
@@ -285,7 +285,9 @@ def test_a_member_who_leaves_with_the_hand_in_or_the_extension_holds_the_teams_m
     write_class("abd", **teams)
     week()
     assert marks() == HELD and marks("b") == (20, 100)
-    decide("lab", "new-team", "20")
+    owners = f'owners = {{ "lab_{uploader}_attempt_2026-11-12-12-00-00_lab" = "a" }}'
+    plan(f"{work}\n{owners}", entry("extension", "a", "days = 2"))
+    write_class("abd", **teams)
     week()
     assert marks() == (20, 100)
 

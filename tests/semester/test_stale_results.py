@@ -118,7 +118,9 @@ def test_an_assignment_from_the_courses_sources_is_compared_with_them():
     text_header = next(line for line in source.read_text("utf-8").splitlines() if "[markdown]" in line)
     edit(source, text_header + "\n", text_header + "\n# Welcome.\n#\n")
     assert totals()["a"] == 0
-    edit(source, "points=", "points=1")
+    edit(source, "points=30 ", "points=31 ")
+    assert totals()["a"] is None and "cannot be used any more" in Path("reports/decisions.csv").read_text("utf-8")
+    edit(source, "points=3 ", "points=4 ")
     assert totals()["a"] is None and "now has different points" in Path("reports/decisions.csv").read_text("utf-8")
 
 
