@@ -154,7 +154,11 @@ def test_second_week_in_canvas(lecturer):
 @in_both
 def test_only_the_late_one(lecturer, hw1):
     lecturer.hand_in(hw1, 5, RIGHT, 1)
-    lecturer.download(hw1, only=[5])
+    lecturer.download_table(hw1)
+    lecturer.week_with_one_hand_in(hw1, 5)
+    lecturer.run("semester", "--out", "marks", may_refuse=True)
+    assert [row["status"] for row in lecturer.final_rows().values()] == [OPEN] * 4 + ["final"]
+    lecturer.download(hw1)
     assert week(lecturer) == [10, 4, 9, 0, 9] and final(lecturer) == [100, 40, 90, 0, 90]
 
 

@@ -62,14 +62,16 @@ def next_work(lecturer, _work, _student, random):
 
 
 def hand_in_again(lecturer, work, student, random):
-    """A late or repeated hand-in comes with the class, alone, with the old worksheet or with one of another name."""
+    """A late or repeated hand-in may first come alone, or with the old worksheet, or with one of another name."""
     if student in work.partner:
         return
     old = work.handed_in.get(student)
     answer = random.choice([answer for answer in (RIGHT, HALF, WRONG) if not old or answer != old.answer])
     days = max(random.choice([0, 2, 7]), old.days_late if old else 0)
     lecturer.hand_in(work, student, answer, days, random.choice([None, old and old.text]))
-    lecturer.download_hand_ins(work, random.choice([None, [student]]))
+    if random.choice([False, True]):
+        lecturer.week_with_one_hand_in(work, student)
+    lecturer.download_hand_ins(work)
     worksheet = random.choice(["new", "old", "by flag"]) if lecturer.is_moodle else "new"
     if worksheet == "old" and old:
         done = lecturer.run("week", work.name, f"{work.name}.zip", may_refuse=True)

@@ -95,8 +95,8 @@ class Lecturer:
         self.platform.download_hand_ins(work, students, f"{work.name}.zip")
         self.in_zip[work.name] = {student: work.handed_in[student] for student in students}
 
-    def download(self, work, only=None):
-        self.download_hand_ins(work, only)
+    def download(self, work):
+        self.download_hand_ins(work)
         self.download_table(work)
 
     def write_files(self):
@@ -150,6 +150,8 @@ class Lecturer:
     def run(self, *words, may_refuse=False):
         self.write_files()
         self.last = commands.run(*words)
+        if not may_refuse and "attempt" in self.policies:
+            oracle.check_questions_on_attempts(self)
         if not may_refuse and decide_everywhere(self.policies):
             self.log.append(f"$ {' '.join(words)} -> asked\n{self.last.said}")
             return self.run(*words)
@@ -169,6 +171,13 @@ class Lecturer:
         work.take_in(self.in_zip[work.name])
         oracle.check_locked_rows(self, work)
         self._note_export(work)
+
+    def week_with_one_hand_in(self, work, student):
+        """Grade a download that lacks all other hand-ins, and neither decide nor upload anything."""
+        self.download_hand_ins(work, only=[student])
+        self.run("week", work.name, f"{work.name}.zip", may_refuse=True)
+        oracle.check_absent_hand_ins(self, work)
+        work.maybe_ours[student] |= set(range(work.most + 1))
 
     def gradebook(self, work):
         table, column = (f"{work.name}.csv", "Grade") if self.is_moodle else ("class.csv", work.name)

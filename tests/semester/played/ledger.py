@@ -29,8 +29,8 @@ class Work:
     late_penalty: int = 10
     days_moved: int | None = 0  # the deadline in the semester file; None if it has none
     handed_in: dict = field(default_factory=dict)
-    graded: dict = field(default_factory=dict)  # the last hand-in that `week` was given
-    least_late: dict = field(default_factory=dict)  # days by student, answer and text
+    graded: dict = field(default_factory=dict)  # the hand-ins that the last `week` was given
+    kept: dict = field(default_factory=lambda: defaultdict(set))  # all that any `week` was given
     marked: dict = field(default_factory=dict)  # points by text
 
     extension: dict = field(default_factory=dict)
@@ -58,11 +58,20 @@ class Work:
         return 20 if self.has_text else 10
 
     def take_in(self, hand_ins):
-        """The last answers count, with the lateness of their first upload."""
+        """Only the present hand-ins count, each with its own lateness."""
+        self.graded = dict(hand_ins)
         for student, hand_in in hand_ins.items():
-            answers = student, hand_in.answer, hand_in.text
-            days_late = self.least_late.setdefault(answers, hand_in.days_late)
-            self.graded[student] = hand_in._replace(days_late=days_late)
+            self.kept[student].add(hand_in)
+
+    def has_rival(self, student, hand_ins):
+        """Tell whether a kept attempt beats a present one that is absent, late or earns nothing."""
+        author = self.partner.get(student, student)
+        if not (present := hand_ins.get(author)):
+            return bool(self.kept[author])
+        if present.answer != WRONG and not self._days_late(present, author):
+            return False
+        best_case = self._points(present, author, unmarked=10)
+        return any(self._points(kept, author, unmarked=10) > best_case for kept in self.kept[author])
 
     def mark(self, student):
         """Return the mark that counts."""
@@ -96,19 +105,26 @@ class Work:
             return self.new_total[student] + bonus
         if not (hand_in := self.graded.get(author)):
             return bonus or None
+        return max(0, self._points(hand_in, author) + bonus)
+
+    def _points(self, hand_in, author, unmarked=0):
+        """Return a hand-in's points less its penalty, which may be negative. An unmarked answer gets `unmarked`."""
         points = 0 if hand_in.answer == WRONG else 4
         if self.is_struck or hand_in.answer == RIGHT or (self.is_repaired and hand_in.answer == HALF):
             points += 6
-        penalty = self.days_late(author) * self.most * self.late_penalty / 100
-        return max(0, points + self.marked.get(hand_in.text, 0) + bonus - penalty)
+        penalty = self._days_late(hand_in, author) * self.most * self.late_penalty / 100
+        return points + self.marked.get(hand_in.text, unmarked if self.has_text else 0) - penalty
 
     def days_late(self, author):
         """Return the days that cost a graded hand-in points."""
+        return self._days_late(self.graded[author], author)
+
+    def _days_late(self, hand_in, author):
         if self.days_moved is None:
             return 0
         team = [author, *(member for member, partner in self.partner.items() if partner == author)]
         granted = self.days_moved + max(self.extension.get(member, 0) for member in team)
-        return max(0, self.graded[author].days_late - granted)
+        return max(0, hand_in.days_late - granted)
 
     def unmarked(self):
         """Return the written answers that nobody has marked."""

@@ -4,10 +4,13 @@ One loss is only counted, since no program can prevent it: a mark that is typed 
 the upload has to change by all that the download shows. A killed `week` counts as an export that was not uploaded.
 """
 
+import json
 import re
 import tomllib
+from pathlib import Path
 from statistics import mean
 
+from tests.semester.deciding import rows as decision_rows
 from tests.semester.played.ledger import EXCUSED
 
 DIFFERENCE = re.compile(r"on the platform, (?!and it stays)|in the last export, |not uploaded|`accept\.")
@@ -73,6 +76,35 @@ def check_locked_rows(lecturer, work):
         if lecturer.last_downloads[work.name].is_unknown(student):
             require(lines_on(lecturer, student), "unnamed locked row", f"s{student} in {work.name}")
             lecturer.counts["locked rows named"] += 1
+
+
+def check_questions_on_attempts(lecturer):
+    """An ordinary second upload is final without a question."""
+    for work in lecturer.works:
+        if not Path("reports", work.name, "decisions.csv").exists():
+            continue
+        present = lecturer.in_zip.get(work.name, {})
+        names = tuple(
+            f"{name} (" for student, name in lecturer.platform.names.items() if work.has_rival(student, present)
+        )
+        for row in decision_rows(Path("reports", work.name)):
+            if row["reason"] == "attempt" and not row["decision"]:
+                require(row["student"].startswith(names), "needless question", f"{work.name}: {row['evidence']}")
+                lecturer.counts["questions on attempts"] += 1
+
+
+def check_absent_hand_ins(lecturer, work):
+    """A hand-in that the last download lacks gives no points, and its student is named."""
+    exported = json.loads(Path("reports", work.name, "export.json").read_bytes())["students"]
+    points = {student["mail"]: student["points"] for student in exported}
+    decided = work.accept | work.excused | work.new_total | work.seen | work.bonus | work.adjustment
+    for student in lecturer.platform.names.keys() - decided.keys():
+        author = work.partner.get(student, student)
+        if author in work.graded and author not in lecturer.in_zip[work.name]:
+            details = f"s{student} in {work.name}"
+            require(points.get(lecturer.platform.mails[student]) is None, "an absent hand-in counts", details)
+            require(lines_on(lecturer, student), "unnamed absent hand-in", details)
+            lecturer.counts["absent hand-ins named"] += 1
 
 
 def is_disputed(lecturer, work, student):
