@@ -56,7 +56,7 @@ class Keeper:
     """Takes one download into a folder of reports.
 
     Args:
-        before: the hand-ins of results.json. Those that `grade` has read have a result, but no attempt.
+        before: the hand-ins of results.json that have no attempt, such as those that `grade` has read.
         inputs: the downloads and folders that the command was given.
     """
 
@@ -68,7 +68,7 @@ class Keeper:
         self._kept = kept
         self._by_name = {attempt.name: attempt for attempt in kept.attempts}
         self._by_file = {attempt.file: attempt for attempt in kept.attempts}
-        self._results = {old["name"]: old for old in before if old["name"] not in self._by_name}
+        self._results = {old["name"]: old for old in before}
 
     def take_in(self, found: Sequence[Found], about: Mapping[str, Submission], reader: Reader) -> dict[str, Attempt]:
         """Keep the hand-ins, and return their attempts by their names in the download."""

@@ -75,6 +75,8 @@ class Download:
         self._attempts = read_attempts(out.path)
         self._find_absent(self._before, as_entries(about))  # it refuses another assignment's download
         self._refuse_left_out(as_entries(about))
+        with_files = {attempt.name for attempt in self._attempts.attempts}
+        self._before = [old for old in self._before if old["name"] not in with_files]
         for new in found:
             with suppress(HandInError):
                 about[new.name]["digest"] = hashlib.sha256(new.read()).hexdigest()[:16]

@@ -193,7 +193,7 @@ def _without_a_hand_in(settled: GradedClass) -> Found:
     elif table := roster.own_table:
         submitted = {row for at, row in roster.own_rows.items() if table.worksheet.has_submission(at)}
         yield from (("download", row) for row in lacking if row in submitted)
-    if not roster.has_teams and any(map(settled.is_canvas_group, settled.matches.keys() - roster.owners)):
+    if not roster.has_teams and any(map(settled.is_canvas_group, to_identify(settled))):
         yield from (("group", row) for row in lacking)
 
 
