@@ -292,7 +292,8 @@ def test_similar_code_is_information_in_week_and_semester(capsys):
 
 # The only functions that write to standard error: they print a refusal or the list, or what became of an export.
 # `write_report` says why the page of first answers is missing, which no mark depends on.
-MAY_WARN = {"main", "_run", "_grade_exams", "until_exported", "semester_of", "write_report"}
+# `convert_reports` lists the rows that it has added, which change no mark.
+MAY_WARN = {"main", "_run", "_grade_exams", "until_exported", "semester_of", "write_report", "convert_reports"}
 
 
 def bypasses(source):

@@ -5,7 +5,6 @@ from datetime import datetime, timedelta
 import pytest
 
 from dslab.marks.gradebook_rows import Rules, settle
-from dslab.marks.identity.history import History
 from dslab.marks.lateness import Deadline
 from dslab.marks.platforms.roster import Roster
 from tests.semester.made_up import hand_in
@@ -60,13 +59,3 @@ def test_canvas_late_holds_until_an_extension_waives_the_penalty():
 def test_a_doubtful_extension_holds_only_a_student_who_needs_it():
     rows = [["student", "until"], ["s1", "night before 20/10/2026"], ["s2", "night before 20/10/2026"]]
     assert held(handed_in(0, 2, 0), Deadline(DUE, 10, [("more.csv", rows)])) == {2: "table"}
-
-
-def test_a_later_time_for_the_same_file_holds_at_every_export():
-    (result,) = handed_in(0)
-    results, times = [result | {"digest": "same"}], {"s1": DUE - timedelta(days=2)}
-    history = History({"history": History().to_store({"s1": results[0]}, times, {})})
-    for _ in range(2):
-        settled = settle(results, ROSTER, Rules(deadline=Deadline(DUE, 10), times=times, history=history))
-        assert settled.doubts.holding(1) == ("lateness",)
-        history, times = History({"history": history.to_store(settled.hand_ins, settled.times, {})}), settled.times

@@ -57,7 +57,7 @@ def test_a_second_grade_names_what_an_export_without_rules_loses(tmp_path, capsy
         (tmp_path / name).unlink(missing_ok=True)
     before, _ = (tmp_path / "grades.csv").read_bytes(), capsys.readouterr()
     graded.report(tmp_path, {graded.ANNA: 5, graded.BEN: 6}, written=False)
-    said, (copy,) = capsys.readouterr().err, (tmp_path / "export").iterdir()
+    said, (copy,) = capsys.readouterr().err, (tmp_path / "export").glob("*.csv")
     assert f"{graded.BEN}: the new score differs from the 3 in" in said and graded.ANNA not in said
     assert "Write those rules into the semester file" in said
     assert str(copy) in said and copy.read_bytes() == before

@@ -127,7 +127,7 @@ def test_every_report_is_written(assignment, results, tmp_path):
     write_reports(assignment, results, tmp_path / "out", isolation="full")
     written = sorted(p.relative_to(tmp_path / "out").as_posix() for p in tmp_path.rglob("*") if p.is_file())
     assert written == [
-        ".dslab-output", "export/decisions.json",
+        ".dslab-output", "export/decisions.json", "export/format.txt",
         "grades.csv", "gradescope/anna.json", "gradescope/b-ben-b.json", "gradescope/cleo.json", "index.html",
         "integrity.csv", "junit/anna.xml", "junit/b-ben-b.xml", "mistakes.html", "results.json",
         "students/anna.html", "students/b-ben-b.html", "students/cleo.html", "summary.html",

@@ -172,9 +172,10 @@ def test_a_later_export_keeps_the_rules_and_lists_what_changed(sheet):
     (sheet.folder / "table.csv").unlink()
     (sheet.folder / "reports").rename(sheet.folder / "moved")
     no_times = sheet.table("Login,Name,Grade\nanna.ek,Anna Ek,\nzm,Zoë Müller,\n", "book.csv")
-    assert sheet.fill("--late-penalty", "5", book=no_times, reports="moved") == "23 17"
+    assert sheet.fill("--late-penalty", "5", book=no_times, reports="moved") == "_ _"
+    assert sheet.fill(reports="moved") == "23 17 _"
     students = json.loads((sheet.folder / "moved" / "export.json").read_text("utf-8"))["students"]
-    assert [(one["name"], one["points"], one["days_late"]) for one in students] == [
+    assert [(one["name"], one["points"], one["days_late"]) for one in students[:2]] == [
         ("Anna Ek", 23, 0), ("Zoë Müller", 17, 2)]
     assert sheet.fill("--drop", "typo.csv", reports="moved") is None and 'marks = ["table.csv"]' in sheet.said
     assert sheet.fill("--drop", "table.csv", "--drop", "due", book=no_times, reports="moved") == "20 20"

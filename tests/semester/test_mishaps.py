@@ -9,7 +9,7 @@ import pytest
 
 from dslab.week.gradebook import main as gradebook
 from tests.semester import test_week
-from tests.semester.deciding import write_semester
+from tests.semester.deciding import decide, write_semester
 from tests.semester.made_up import ON_TIME, hand_in, moodle, status, work, worksheet, write
 from tests.semester.shown_marks import HELD, feedback, final_marks, scores, uploaded, write_graded
 from tests.semester.test_week import RIGHT, add_to_zip, mark_sheet, notebook, points
@@ -122,9 +122,9 @@ def test_a_file_that_was_named_after_the_wrong_student_does_not_count_for_both(w
     grade_and_mark(week, "in")
     assert points("Sheet 1") == ["10", ""]
     shutil.move("in/u1.ipynb", "in/u2.ipynb")
-    assert 'seems to have been renamed "u2"' in week("sums in")
+    assert "the reports have kept an earlier one" in week("sums in")
     assert "u1" not in scores("graded/sums") and points("Sheet 1")[0] == ""
-    Path("graded/sums/finished/u1.json").unlink()
+    assert decide("graded/sums", "attempt", "right") == 1
     mark_sheet("graded/sums/by-hand.csv", "")
     assert "Student One: 10 on the platform, no points here" in week("sums in")
 
@@ -135,5 +135,7 @@ def test_a_forgotten_folder_does_not_bring_back_the_broken_file_that_it_replaced
     add_to_zip("Student One_1_assignsubmission_file/sums.ipynb", "{broken")
     add_to_zip("Student Two_2_assignsubmission_file/sums.ipynb", notebook(RIGHT))
     grade_and_mark(week, "all.zip in")
-    assert "not in this download" in week("sums all.zip")
+    assert "the reports have kept an earlier one" in week("sums all.zip")
+    assert points("Sheet 1") == ["", "10"]
+    week("sums all.zip in")
     assert points("Sheet 1") == ["10", "10"]

@@ -20,7 +20,7 @@ from dslab.marks.decisions.sheet import FILE, Row, Sheet
 from dslab.marks.gradebook_column import Book
 from dslab.marks.holds.doubt_kinds import ATTEMPT, KINDS
 from dslab.marks.identity.fingerprints import attempt_code
-from dslab.marks.identity.kept_attempts import Attempt, KeptAttempts
+from dslab.marks.identity.kept_attempts import Attempt, KeptAttempts, read_attempts
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, no_formula, read_bytes, text_in
@@ -54,7 +54,7 @@ def convert_reports(reports: Path) -> None:
     if not (reports / "export.json").exists() and not (reports / _OLD_ATTEMPTS).exists():
         return
     try:
-        _OldReports(reports).convert()
+        students = _OldReports(reports).convert()
         note_format(reports)
     except OSError as error:
         raise GradebookError(
@@ -63,6 +63,9 @@ def convert_reports(reports: Path) -> None:
         ) from None
     except (ValueError, KeyError, TypeError, AttributeError):
         raise GradebookError(f"{reports} is from an earlier edition, and is damaged; restore your backup") from None
+    for student in students:
+        sentence = f"a new row keeps the mark of {student}, which rests on an earlier upload"
+        print(f"{reports / FILE}: {sentence}.", file=sys.stderr)
 
 
 def _read_json(path: Path) -> Data:
@@ -81,8 +84,10 @@ class _OldReports:
         self._sources = origins(results)
         self._codes = {name: attempt_code(self._hand_ins[name], self._sources[name].student) for name in self._sources}
 
-    def convert(self) -> None:
-        self._kept_attempts().save(self._reports)
+    def convert(self) -> list[str]:
+        """Write the files of the present format, and return the students who have got a new row."""
+        if read_attempts(self._reports) == KeptAttempts():  # otherwise only the folder's number was lost
+            self._kept_attempts().save(self._reports)
         sheet = Sheet(self._reports / FILE, None)
         before = sheet.rows
         sheet.rows = [converted for row in before for converted in self._present_form(row)]
@@ -90,17 +95,13 @@ class _OldReports:
         added = [row for row in self._remembered_attempts() if row["decision"] not in chosen]
         sheet.rows += added
         if sheet.rows == before:
-            return
+            return []
         if sheet.path.exists():
             make_folder((self._reports / _OLD_DECISIONS).parent, private=True)
             replace_file(self._reports / _OLD_DECISIONS, read_bytes(sheet.path))
         if failure := sheet.save():
             raise GradebookError(failure)
-        for row in added:
-            print(
-                f"{sheet.path}: a new row keeps the mark of {row['student']}, which rests on an earlier upload.",
-                file=sys.stderr,
-            )
+        return [row["student"] for row in added]
 
     def _kept_attempts(self) -> KeptAttempts:
         kept = KeptAttempts()
