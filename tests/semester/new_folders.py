@@ -28,7 +28,6 @@ PLATFORMS = ("moodle", "canvas", "moodle", "blackboard")
 ACTIVE = "ac"  # the other two students hand in once, on time
 DUE_DAY = 10
 NOTEBOOKS = {"full": lab.FULL, "half": lab.HALF, "wrong": lab.WRONG, "blank": lab.BLANK, "broken": lab.BROKEN}
-_OFFERED = re.compile(r"The (kept )?attempt ([a-z]{6}) ")
 
 
 class Upload(NamedTuple):
@@ -148,17 +147,18 @@ def answer_questions(course, random):
         if row["decision"] or random.random() < 0.2:
             continue
         answers = {"total": ["12"], "time": ["on time", "at 2026-11-12 12:00"]}.get(row["question"], [])
-        is_kept = {code: bool(kept) for kept, code in _OFFERED.findall(row["evidence"])}
-        if row["question"] == "attempt" and is_kept:
-            answers.append(random.choice(list(is_kept)))
+        codes = re.findall(r"attempt ([a-z]{6}) \(", row["evidence"])
+        if row["question"] == "attempt" and codes:
+            answers.append(random.choice(codes))
         if 'write "right"' in row["evidence"]:
             answers += ["right", "right"]
         row["decision"] = random.choice(answers or [""])
         course.log.append(f"{row['student']}, {row['reason']}, {row['question']}: {row['decision']}")
-        if row["decision"] in is_kept:
-            student = row["student"][-2]
+        if row["decision"] in codes:
+            student = row["student"].removesuffix(")").rpartition("(")[2]
+            is_kept = f"kept attempt {row['decision']}" in row["evidence"]
             has_kept_time = "from its first upload" in row["evidence"]
-            course.chosen[student] = None if is_kept[row["decision"]] or has_kept_time else course.files_of(student)
+            course.chosen[student] = None if is_kept or has_kept_time else course.files_of(student)
     deciding.save("lab", table)
 
 

@@ -94,6 +94,8 @@ class Lecturer:
         students = [student for student in only or self.platform.names if student in work.handed_in]
         self.platform.download_hand_ins(work, students, f"{work.name}.zip")
         self.in_zip[work.name] = {student: work.handed_in[student] for student in students}
+        for student in students:
+            work.kept[student].add(work.handed_in[student])
 
     def download(self, work):
         self.download_hand_ins(work)

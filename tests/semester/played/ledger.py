@@ -30,7 +30,7 @@ class Work:
     days_moved: int | None = 0  # the deadline in the semester file; None if it has none
     handed_in: dict = field(default_factory=dict)
     graded: dict = field(default_factory=dict)  # the hand-ins that the last `week` was given
-    kept: dict = field(default_factory=lambda: defaultdict(set))  # all that any `week` was given
+    kept: dict = field(default_factory=lambda: defaultdict(set))  # those of all downloads
     marked: dict = field(default_factory=dict)  # points by text
 
     extension: dict = field(default_factory=dict)
@@ -60,8 +60,6 @@ class Work:
     def take_in(self, hand_ins):
         """Only the present hand-ins count, each with its own lateness."""
         self.graded = dict(hand_ins)
-        for student, hand_in in hand_ins.items():
-            self.kept[student].add(hand_in)
 
     def has_rival(self, student, hand_ins):
         """Tell whether a kept attempt beats a present one that is absent, late or earns nothing."""
