@@ -19,6 +19,7 @@ from tests.semester.lab_class import (
     download_worksheet,
     marks,
     moodle,
+    pack,
     plan,
     points,
     totals,
@@ -172,3 +173,15 @@ def test_an_ignored_upload_does_not_bring_back_a_kept_one_by_itself():
     add_row("lab", "a", "ignore", code)
     week()
     assert marks() == HELD
+
+
+def test_a_file_that_one_member_of_a_moodle_group_has_sent_holds_the_others():
+    plan('worksheet = "lab-sheet.csv"\nlate_penalty = 0')
+    download_worksheet(("a", 9, FULL), B)
+    lines = Path("lab-sheet.csv").read_text().splitlines()
+    groups = ["Group", "Owls", "Owls", "Bats", "Bats"]
+    write("lab-sheet.csv", "".join(f"{line},{group}\n" for line, group in zip(lines, groups, strict=True)))
+    pack({"Owls_1_assignsubmission_file/lab.ipynb": FULL})
+    write("mail/c.ipynb", HALF)
+    week("mail")
+    assert totals() == {"a": 100, "b": 100, "c": 50, "d": None}

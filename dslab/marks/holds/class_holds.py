@@ -193,8 +193,18 @@ def _without_a_hand_in(settled: GradedClass) -> Found:
     elif table := roster.own_table:
         submitted = {row for at, row in roster.own_rows.items() if table.worksheet.has_submission(at)}
         yield from (("download", row) for row in lacking if row in submitted)
+        yield from (("whose", row) for row in _groupmates_of_owners(settled, table).intersection(lacking))
     if not roster.has_teams and any(map(settled.is_canvas_group, to_identify(settled))):
         yield from (("group", row) for row in lacking)
+
+
+def _groupmates_of_owners(settled: GradedClass, worksheet: Roster) -> set[int]:
+    """In Moodle's group submissions, a file that one member has sent by e-mail may be the whole group's."""
+    if not worksheet.participants or all(len(match.rows) < 2 for match in settled.matches.values()):
+        return set()
+    groups = {row: worksheet.team(place) for place, row in settled.roster.own_rows.items() if worksheet.team(place)}
+    with_work = {groups.get(row) for row in hand_ins_by_row(settled)}
+    return {row for row, group in groups.items() if group in with_work}
 
 
 def _is_stray(settled: GradedClass, name: str) -> bool:
