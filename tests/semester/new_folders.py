@@ -140,6 +140,10 @@ def write_entry(course, student, random):
 EVENTS = (*[upload] * 4, upload_the_same, remove_submission, use_old_download, send_mail, delete_mail, write_entry)
 
 
+def _login(row):
+    return row["student"].removesuffix(")").rpartition("(")[2]
+
+
 def answer_questions(course, random):
     """Fill most open rows with one of the answers that they offer."""
     table = deciding.rows("lab")
@@ -155,7 +159,7 @@ def answer_questions(course, random):
         row["decision"] = random.choice(answers or [""])
         course.log.append(f"{row['student']}, {row['reason']}, {row['question']}: {row['decision']}")
         if row["decision"] in codes:
-            student = row["student"].removesuffix(")").rpartition("(")[2]
+            student = _login(row)
             is_kept = f"kept attempt {row['decision']}" in row["evidence"]
             has_kept_time = "from its first upload" in row["evidence"]
             course.chosen[student] = None if is_kept or has_kept_time else course.files_of(student)
@@ -164,7 +168,9 @@ def answer_questions(course, random):
 
 def _in_a_new_folder(course):
     """Return the final marks that the same files and decisions give without a history."""
-    decisions = [row for row in deciding.rows("lab") if row["decision"]]
+    filled = [row for row in deciding.rows("lab") if row["decision"]]
+    # A new folder may refuse the code of an attempt that it has never seen.
+    decisions = [row for row in filled if not course.may_rest_on_kept_attempt(_login(row))]
     with TemporaryDirectory() as folder, chdir(folder):
         if decisions:
             Path("lab").mkdir()
