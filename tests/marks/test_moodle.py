@@ -266,7 +266,7 @@ def test_what_happened_after_the_download_is_named_and_a_reopened_hand_in_has_no
     assert imported() == without(42)
     assert "an earlier worksheet said 2026-12-15 20:00" in Path("R/decisions.csv").read_text("utf-8")
     notes = fill(later.replace("Yes,-,", 'Yes,"Wednesday, 30 December 2026, 9:00 PM",'))
-    assert "its first upload at 2026-12-15 20:00" in notes
+    assert "an earlier worksheet listed 2026-12-15 20:00" in notes
     assert notes.count("lists a submission; if") == 1
 
 

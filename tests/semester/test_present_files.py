@@ -185,3 +185,25 @@ def test_a_file_that_one_member_of_a_moodle_group_has_sent_holds_the_others():
     write("mail/c.ipynb", HALF)
     week("mail")
     assert totals() == {"a": 100, "b": 100, "c": 50, "d": None}
+
+
+def test_the_best_attempt_does_not_keep_the_time_of_an_old_worksheet():
+    plan('worksheet = "lab-sheet.csv"\nattempt = "best"')
+    download_worksheet(("a", 9, HALF), B)
+    download_moodle_zip(("a", 13, FULL), B)  # the worksheet's date does not show that it is the older file
+    week()
+    moodle(("a", 13, FULL), B)
+    assert marks() == HELD
+    decide("lab", "attempt", "right")
+    week()
+    assert marks() == (14, 70)
+
+
+def test_a_forgotten_folder_does_not_end_the_question_which_file_counts():
+    write("mail/a.ipynb", FULL)
+    download_worksheet(("a", 9, HALF), B)
+    download_moodle_zip(("a", 9, HALF), B)
+    saved_on(8, "mail/a.ipynb")
+    week("mail")
+    week()
+    assert marks() == HELD

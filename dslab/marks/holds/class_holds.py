@@ -55,7 +55,7 @@ def raise_holds(settled: GradedClass) -> None:
         rows_by_kind[kind].append(row)
     for kind, rows in rows_by_kind.items():
         settled.doubts.raise_doubt(kind, rows)
-    settled.doubts.extend(_causes(settled))
+    settled.doubts.extend([*_causes(settled), *_groupmates_of_senders(settled)])
     totals = {row for row, counted in settled.counted.items() if counted.get("total_by_hand")}
     settled.doubts.lift(totals, _ENDED_BY_A_TOTAL)
     for row, counted in settled.counted.items():
@@ -193,18 +193,21 @@ def _without_a_hand_in(settled: GradedClass) -> Found:
     elif table := roster.own_table:
         submitted = {row for at, row in roster.own_rows.items() if table.worksheet.has_submission(at)}
         yield from (("download", row) for row in lacking if row in submitted)
-        yield from (("whose", row) for row in _groupmates_of_owners(settled, table).intersection(lacking))
     if not roster.has_teams and any(map(settled.is_canvas_group, to_identify(settled))):
         yield from (("group", row) for row in lacking)
 
 
-def _groupmates_of_owners(settled: GradedClass, worksheet: Roster) -> set[int]:
+def _groupmates_of_senders(settled: GradedClass) -> Iterator[Doubt]:
     """In Moodle's group submissions, a file that one member has sent by e-mail may be the whole group's."""
-    if not worksheet.participants or all(len(match.rows) < 2 for match in settled.matches.values()):
-        return set()
-    groups = {row: worksheet.team(place) for place, row in settled.roster.own_rows.items() if worksheet.team(place)}
-    with_work = {groups.get(row) for row in hand_ins_by_row(settled)}
-    return {row for row, group in groups.items() if group in with_work}
+    roster, worksheet = settled.roster, settled.roster.own_table
+    if not worksheet or not worksheet.participants or all(len(match.rows) < 2 for match in settled.matches.values()):
+        return
+    groups = {row: worksheet.team(place) for place, row in roster.own_rows.items() if worksheet.team(place)}
+    with_work = {groups[row] for row in hand_ins_by_row(settled) if row in groups}
+    for row in sorted(lacking_work(settled)):
+        if groups.get(row) in with_work:
+            advice = "if it counts for the whole group, list the members under `owners`"
+            yield Doubt("whose", (row,), f"{visible(roster.called(row), 120)}: a groupmate has sent a file; {advice}.")
 
 
 def _is_stray(settled: GradedClass, name: str) -> bool:

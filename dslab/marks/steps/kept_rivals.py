@@ -13,7 +13,7 @@ from dslab.marks.overrides import has_points
 from dslab.marks.results import Entry, is_blank
 from dslab.marks.steps.attempts import best_case, earns_nothing
 from dslab.marks.steps.matching import Matching
-from dslab.marks.steps.measuring import Lateness, is_chosen
+from dslab.marks.steps.measuring import Lateness
 from dslab.marks.steps.rules import Rules
 from dslab.marks.text import points_text
 
@@ -23,10 +23,10 @@ def kept_rivals(
 ) -> Iterator[Doubt]:
     """Yield a doubt for each student whose mark a kept attempt, or a kept time, would improve."""
     for row, names in matching.claims.items():
-        if any(is_chosen(name, matching, rules) for name in names):
+        if any(matching.codes[name] in rules.decided.chosen for name in names):
             continue
         present = counted.get(row)
-        kept = [hand_ins[name] for name in names if "absent" in hand_ins[name]]
+        kept = [hand_ins[name] for name in names if "absent" in hand_ins[name] and not rules.best]
         has_file = len(kept) < len(names)
         reasons = []
         if present is None and any(map(_may_count, kept)):
@@ -59,6 +59,8 @@ def _what_is_amiss(present: Entry, attempt: Entry, lateness: Lateness, matching:
         return "the present hand-in earns nothing"
     if lateness.days.get(present["name"]):
         return "the present hand-in is late"
+    if matching.origins[present["name"]].platform != matching.origins[attempt["name"]].platform:
+        return "the present hand-in came by another route, and may be the older one"
     if _is_older(present["name"], attempt["name"], lateness, matching):
         return "the present hand-in seems to be from an older download"
     return ""
@@ -69,9 +71,8 @@ def _is_older(name: str, other: str, lateness: Lateness, matching: Matching) -> 
     times = lateness.times
     if name in times and other in times and times[name] != times[other]:
         return times[name].timestamp() < times[other].timestamp()
-    origin, other_origin = matching.origins[name], matching.origins[other]
-    if origin.platform == other_origin.platform == "canvas":
-        return origin.canvas_file_number < other_origin.canvas_file_number
+    if matching.origins[name].platform == "canvas":
+        return matching.origins[name].canvas_file_number < matching.origins[other].canvas_file_number
     saved = matching.listed.saved
     return name in saved and other in saved and saved[name] < saved[other]
 
@@ -83,4 +84,7 @@ def _kept_time(present: Entry, lateness: Lateness, matching: Matching, rules: Ru
     if not (deadline and first and "late" in present) or name in lateness.decided:
         return
     if deadline.days_late(first, lateness.extended.get(name)) < lateness.days[name]:
-        yield f"the hand-in is late, but if you choose it, it counts from its first upload at {first:%Y-%m-%d %H:%M}"
+        yield (
+            f"the hand-in is late, but an earlier worksheet listed {first:%Y-%m-%d %H:%M} beside the same answers, and "
+            "that time counts if you write this attempt's code"
+        )

@@ -67,9 +67,16 @@ def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: R
     return Lateness(times, granted, own, days, unclear, table_doubts, rules.late_days, decided.keys())
 
 
-def is_chosen(name: str, matching: Matching, rules: Rules) -> bool:
-    """Tell whether the lecturer lets a hand-in count with its kept time, and even if the present files lack it."""
-    return rules.best or matching.codes[name] in rules.decided.chosen
+def _listed_time(hand_in: Entry, matching: Matching, rules: Rules) -> datetime | None:
+    """Return Moodle's time for a hand-in. If worksheets disagree, only a decision takes the earlier one."""
+    name = hand_in["name"]
+    times = matching.listed_times(name)
+    if times and matching.codes[name] in rules.decided.chosen:
+        return times[0]
+    if "absent" not in hand_in:
+        return matching.listed.present.get(name)
+    # An attempt that cannot count is only compared with the present one, so it gets the benefit of the doubt.
+    return max(times, default=None) if rules.best else min(times, default=None)
 
 
 def _of_first_uploads(
@@ -80,14 +87,13 @@ def _of_first_uploads(
     alike = defaultdict(list)
     for name, hand_in in hand_ins.items():
         origin = matching.origins[name]
-        is_kept = "absent" in hand_in
-        chosen = is_chosen(name, matching, rules)
-        kept_times = matching.listed_times(name) if is_kept or chosen else []
-        if time := origin.time or min(kept_times, default=matching.listed.present.get(name)):
+        if time := origin.time or _listed_time(hand_in, matching, rules):
             measured[name] = time
         # Neither a kept attempt nor a file from elsewhere lends its time to a present hand-in.
+        is_chosen = rules.best or matching.codes[name] in rules.decided.chosen
+        is_apart = "absent" in hand_in and not is_chosen
         owner = matching.matches[name].student
-        alike[owner, origin.platform, matching.fingerprints[name], is_kept and not chosen].append(name)
+        alike[owner, origin.platform, matching.fingerprints[name], is_apart].append(name)
     times = dict(measured)
     marked_late: set[str] = set()
     for names in alike.values():
