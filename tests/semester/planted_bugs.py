@@ -17,9 +17,8 @@ from textwrap import dedent
 from typing import NamedTuple
 
 from dslab.common.outputs import Output
-from dslab.marks.identity.history import History
 from dslab.marks.platforms import upload_file
-from dslab.marks.steps import deadline_doubts, lateness_doubts
+from dslab.marks.steps import deadline_doubts, lateness_doubts, listed_times
 from dslab.marks.time_zones import CourseZone
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Newest
@@ -27,7 +26,6 @@ from dslab.marks.uploads.questions import Questions
 from dslab.marks.uploads.record import Cell
 from dslab.semester import folders, rules, scores, sittings, sources, totals
 from dslab.semester.people import People
-from dslab.week import absent
 from tests.semester.played.events import play
 from tests.semester.test_random_semesters import SEEDS, check_semester
 
@@ -71,8 +69,7 @@ BUGS = [
     Bug(Comparison.not_uploaded, "downloaded > self.uploads.exported", "downloaded", "false alarm", 18),
     Bug(rules.join_rules, "*rules.strike", "*export.last.get('rules', {}).get('strike', ())", "wrong cell", 0),
     Bug(People.match, "len(teams) == 1", "False", "wrong cell", 9),
-    Bug(absent.find_absent, "if counts(old)", "if False", "wrong cell", 1),
-    Bug(History.has_old_time, '"digest" in hand_in', "False", "old worksheet goes unnoticed", 0),
+    Bug(listed_times.read_listed_times, "elif codes_then and", "elif False and", "old worksheet goes unnoticed", 0),
     Bug(CourseZone.localize, "time.timestamp(), self.zone", "time.timestamp() - 86400, self.zone", "wrong cell", 2),
     Bug(deadline_doubts.zone_doubt, "not lateness.times or", "True or", "final in a guessed zone", 0),
     Bug(Newest.take_in, '== "N/A"', '== "?"', "final despite N/A", 1),

@@ -264,7 +264,7 @@ def test_a_second_attempt_is_late_until_it_gets_an_extension(lecturer, moodle, h
     assert week(lecturer) == [10, None, None]  # the worksheet no longer has the time of that hand-in
     lecturer.hand_in(hw1, 2, RIGHT, days_late=7)
     lecturer.policies.remove("attempt")
-    assert week(lecturer) == [10, 4, None] and lines_on(lecturer, 2, 4)  # it is held, since lateness would leave 3
+    assert week(lecturer) == [10, None, None] and lines_on(lecturer, 2, 4)  # lateness would leave 3 of these
     moodle.extensions["hw1", 2] = DUE + timedelta(days=7)
     assert week(lecturer) == [10, 10, None]
     connect(lecturer)
