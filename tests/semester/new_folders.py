@@ -161,7 +161,7 @@ def answer_questions(course, random):
         if row["decision"] in codes:
             student = _login(row)
             is_kept = f"kept attempt {row['decision']}" in row["evidence"]
-            has_kept_time = "from its first upload" in row["evidence"]
+            has_kept_time = "an earlier worksheet listed" in row["evidence"]
             course.chosen[student] = None if is_kept or has_kept_time else course.files_of(student)
     deciding.save("lab", table)
 
