@@ -47,7 +47,7 @@ def test_no_command_lets_others_read_keys_or_marks():
     """Run as root, this also shows that the sandbox, which reads as nobody, can grade with private folders."""
     inputs = {
         "class.csv": "Student,ID,SIS Login ID,Group,Work\nAnna Ek,1,anna,owls,\n",
-        "semester.toml": 'class = "class.csv"\n[[work]]\nname = "Work"\nweight = 1\nreports = "../REPORTS"\n',
+        "semester.toml": 'class = "class.csv"\n[[work]]\nname = "Work"\nweight = 1\nreports = "../REPORTS"\nteams = {}',
         "sheet/02-consensus.ipynb": notebook(),
         "sheet/hidden/case.txt": "4711",
         "hand-ins/anna/02-consensus.ipynb": notebook(),

@@ -224,17 +224,18 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         if download:
             download.refuse_other_work(assignment, found, out)
             found = download.with_attempts(found, about, reader, out)
-            download.compare(assignment, about, out, bool(options.again))
             print(f"grading {len(downloaded)} hand-in{'' if len(downloaded) == 1 else 's'}", flush=True)
         else:
             note_contents(found, about, reader)
-        kept = download.kept if download else []
         if not options.scheduler:
             provide_extras(assignment)
         workers = options.workers or default_workers()
         with Cluster(options.scheduler) if options.scheduler else Here(workers) as machine:
             assignment = _gradable_on(machine, assignment, bool(options.scheduler))
             layers = _layers(machine.layers(), options.allow_reduced, getattr(options, "is_own_sample", False))
+            if download:  # only now, so that a refused run leaves the list of attempts as it was
+                download.compare(assignment, about, out, bool(options.again))
+            kept = download.kept if download else []
             with progress_bar(len(found)) as bar:
                 graded = grade_class(
                     assignment, found, out, machine,

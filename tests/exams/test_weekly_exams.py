@@ -1,6 +1,7 @@
 """`week` takes an exam from the download to the final marks, and finds the saved marks by itself."""
 
 import json
+import shutil
 from pathlib import Path
 
 import pytest
@@ -68,17 +69,16 @@ def test_saved_marks_and_absences_are_found():
     assert marks()["a"] == ("10", "final")
 
 
-def test_a_partial_download_erases_nobody(capsys):
+def test_a_partial_download_erases_nobody():
     notebooks, _ = write_exams()
     Path("in/a.ipynb").write_text(notebooks["a"])
     Path("late").mkdir()
     Path("late/b.ipynb").write_text(notebooks["b"])
     marks()
-    results = Path("R/results.json").read_bytes()
-    assert run("week", "midterm", "late") == 2 and "this download is missing a," in capsys.readouterr().err
-    assert Path("R/results.json").read_bytes() == results
-    Path("R/finished/a.json").unlink()
-    assert marks("late")["b"] == ("6", "final")
+    partial = marks("late")
+    assert (partial["a"], partial["b"]) == (("", "provisional"), ("6", "final"))
+    shutil.copy("late/b.ipynb", "in")
+    assert marks()["a"] == ("6", "final")
 
 
 def test_an_unreadable_answer_holds_the_mark():
@@ -96,7 +96,7 @@ def test_an_older_file_from_canvas_does_not_replace_the_newer_one():
     Path("old/aada_11_100_exam.ipynb").write_text(Path("exams/notebooks/a.ipynb").read_text("utf-8"))
     Path("in/aada_11_200_exam.ipynb").write_text(notebooks["a"])
     assert marks()["a"] == ("6", "final")
-    assert marks("old")["a"] == ("6", "final")
+    assert marks("old")["a"] == ("", "provisional")
     assert marks()["a"] == ("6", "final")
 
 
