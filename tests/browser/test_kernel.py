@@ -201,6 +201,7 @@ def test_after_a_reload_a_lab_says_that_it_waits_for_as_long_as_a_cell_runs(page
     lab, saved = page.locator(".dslab-lab"), page.locator(".dslab-saved")
     crash(lab, "n1")
     expect_crashed(lab, "n1")
+    # The kernel, not the test, sleeps here: it must stay busy until the test creates the file.
     long_cell = f"import os, time\nprint()\nwhile not os.path.exists({str(go_on)!r}): time.sleep(0.1)"
     page.evaluate(SAVE_WHILE_BUSY, long_cell)
     try:
