@@ -77,10 +77,7 @@ def copy_of(found: Found, reader: Reader) -> Copy:
         handed_in = reader.read(found)
         hand_in = notebook_of(handed_in.data)
     except HandInError as error:
-        data = b""
-        with suppress(HandInError):
-            data = replace(found, problem="").read()  # with a known problem, it would not be opened
-        return Copy(_digest(data or str(error).encode()), problem=str(error))
+        return Copy(_digest(_own_bytes(found) or str(error).encode()), problem=str(error))
     notebook = _without_outputs(json_of(handed_in.data))
     files = _as_json(handed_in)
     written = [cell for cell in hand_in.cells if cell.source.strip()]
@@ -89,6 +86,15 @@ def copy_of(found: Found, reader: Reader) -> Copy:
     exam = about.get("exam") if isinstance(about, dict) else None
     content = _digest(json.dumps([cells, exam, files], sort_keys=True).encode())
     return Copy(content, json.dumps(notebook).encode(), json.dumps(files).encode() if files else b"")
+
+
+def _own_bytes(found: Found) -> bytes:
+    """Return what identifies an unreadable hand-in. The class's zip does not, since it changes with each download."""
+    if found.others:
+        return str(sorted((entry.CRC, entry.file_size) for entry in found.others)).encode()
+    with suppress(HandInError):
+        return replace(found, problem="").read()  # with a known problem, it would not be opened
+    return b""
 
 
 def _digest(data: bytes) -> str:
