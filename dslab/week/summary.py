@@ -17,6 +17,8 @@ _STATES = {"final": "final", "held": "held", "no hand-in": "without a hand-in", 
 
 def _results(overview: Overview) -> str:
     states = Counter(row["state"] for row in overview.rows)
+    # A student has several held rows while it is open which of their hand-ins counts.
+    states["held"] = len({row.get("student", row["label"]) for row in overview.rows if row["state"] == "held"})
     counts = ", ".join(f"{states[state]} {words}" for state, words in _STATES.items() if states[state])
     parts = [counts or "no hand-ins"]
     held_members = overview.count_held_members()

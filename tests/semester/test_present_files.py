@@ -207,3 +207,29 @@ def test_a_forgotten_folder_does_not_end_the_question_which_file_counts():
     week("mail")
     week()
     assert marks() == HELD
+
+
+def test_a_total_for_a_pdf_lapses_only_if_the_pdf_changes():
+    def download(pdf, classmates):
+        download_worksheet(("a", 9, ""), B)
+        files = {"Student A_1_assignsubmission_file/lab.pdf": pdf}
+        pack(files | {"Student B_2_assignsubmission_file/lab.ipynb": classmates}, 9)
+        week("--gradebook", "lab-sheet.csv")
+
+    download("%PDF-1.7", HALF)
+    decide("lab", "problem", "12")
+    download("%PDF-1.7", HALF)
+    download("%PDF-1.7", FULL)
+    assert marks() == (12, 60)
+    download("%PDF-1.7, corrected", FULL)
+    assert marks() == HELD
+
+
+def test_a_student_with_two_rival_hand_ins_is_counted_once():
+    write("mail/a.ipynb", FULL)
+    download_worksheet(("a", 9, HALF), B)
+    download_moodle_zip(("a", 9, HALF), B)
+    said = week("mail", "--gradebook", "lab-sheet.csv")
+    assert "lab: 1 final, 1 held," in said
+    (row,) = rows("lab")
+    assert '"right" if no hand-in should count' in row["evidence"]

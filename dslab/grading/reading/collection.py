@@ -60,7 +60,7 @@ class Collection(NamedTuple):
                 )
         for owner, theirs in by_owner.items():
             if owner and len(theirs) > 1:
-                detail = f"{' and '.join(theirs)} seem to be from the same student, but they differ, so each is graded"
+                detail = f"{' and '.join(theirs)} seem to be from the same student, and each is graded"
                 yield Doubt("versions", detail=detail)
 
 

@@ -92,7 +92,7 @@ class _Asker:
             for question in self._questions(kind, row):
                 if question == TOTAL or not is_asked_of_teammate:
                     sentences = [*details[kind, row], *self._attempts(row, question)]
-                    evidence = self._evidence(kind, question, sentences, self._points_so_far(row))
+                    evidence = self._evidence(kind, question, sentences, self._effect_of_right(row))
                     yield self._row(student_cell(self._roster, row), question, kind, evidence, self._facts(kind, row))
 
     def _facts(self, kind: str, row: int) -> Facts:
@@ -138,25 +138,28 @@ class _Asker:
             hand_in = marks.hand_ins[name]
             time = marks.times.get(name)
             when = f"at {time:%Y-%m-%d %H:%M}" if time else "at an unknown time"
-            if not time and (earlier := marks.matching.listed_times(name)):
+            decided_times = marks.rules.decided.times
+            if (code := marks.matching.codes[name]) in decided_times and not decided_times[code]:
+                when = "on time, as you decided"
+            elif not time and (earlier := marks.matching.listed_times(name)):
                 when += f" (an earlier worksheet said {earlier[0]:%Y-%m-%d %H:%M})"
             worth = "cannot be graded" if "problem" in hand_in else f"gives {points_text(hand_in['points'])} points"
             if question == ATTEMPT or name == counted:
                 which = "kept attempt" if "absent" in hand_in else "attempt"
-                yield f"The {which} {marks.matching.codes[name]} ({name}) came {when}, and {worth}."
+                yield f"The {which} {code} ({name}) came {when}, and {worth}."
 
-    def _points_so_far(self, row: int) -> str:
-        hand_in = self._marks.counted.get(row)
-        return points_text(hand_in["points"] if hand_in else 0)
+    def _effect_of_right(self, row: int) -> str:
+        if hand_in := self._marks.counted.get(row):
+            return f" to keep the {points_text(hand_in['points'])} points so far"
+        return " if no hand-in should count"
 
-    def _evidence(self, kind: str, question: str, sentences: Sequence[str], so_far: str) -> str:
+    def _evidence(self, kind: str, question: str, sentences: Sequence[str], effect: str) -> str:
         cause = KINDS[kind].cause
         how = _HOW_TO_ANSWER.get(question, f"Write the points for {question}")
         if kind == "worksheet":
             how = "Download the worksheet again"
         if KINDS[kind].can_confirm:
             how += f', or write "{RIGHT}"'
-            if so_far:
-                how += f" to keep the {so_far} points so far"
+            how += effect
         # The instruction comes before the details, which may be cut.
         return " ".join([f"{cause[0].upper()}{cause[1:]}.", f"{how}.", *dict.fromkeys(filter(None, sentences))])
