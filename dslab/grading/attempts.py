@@ -15,7 +15,8 @@ from typing import Any
 from dslab.common.outputs import Output
 from dslab.grading.reading.discovery import Found
 from dslab.grading.reading.handed_in import Copy, Reader, copy_of
-from dslab.marks.identity.fingerprints import code_for, former_fingerprint
+from dslab.marks.conversion.records import former_fingerprint
+from dslab.marks.identity.fingerprints import code_for
 from dslab.marks.identity.kept_attempts import FOLDER, Attempt, KeptAttempts
 from dslab.marks.platforms.origins import Origin, later_name, origins, platforms_name
 from dslab.marks.results import Submission

@@ -21,16 +21,14 @@ from dslab.marks.decisions.sheet import FILE as DECISIONS
 from dslab.marks.export_record import FILE, Export, hold_waiting, unrecorded
 from dslab.marks.file_names import file_names
 from dslab.marks.front_page import Overview, count_unmarked, front_page_in, write_front_page
-from dslab.marks.gradebook_column import Book, fill, filled
-from dslab.marks.gradebook_rows import Rules, Settled, settle
+from dslab.marks.gradebook_column import Book, fill
+from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.class_holds import raise_unassigned
 from dslab.marks.holds.doubt_list import as_lines
 from dslab.marks.holds.value import Final, mark_in
 from dslab.marks.journal import FOLDER, kept_result
 from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS
-from dslab.marks.platforms.headings import WORDS
-from dslab.marks.platforms.roster import Roster
-from dslab.marks.platforms.tables import GradebookError, Record, read_bytes, rows_in, text_in
+from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.reports import grades_table, read_results, write_for_students
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry, Result, result_for
@@ -39,11 +37,6 @@ from dslab.marks.uploads.comparison import Comparison, Rulings
 from dslab.marks.uploads.download import Download
 from dslab.marks.uploads.record import RECORD, is_other_worksheet, uploads_of
 
-__all__ = ["FIRST", "KINDS", "LAST", "GradebookError", "Record", "add_marks", "fill_gradebook", "main"]
-
-# The headings of columns that say who somebody is.
-KINDS = tuple(tuple(WORDS[kind].split(", ")) for kind in ("id", "login", "mail", "name"))
-FIRST, LAST = (tuple(WORDS[kind].split(", ")) for kind in ("first", "last"))
 _DOWNLOAD_AGAIN = ("If anyone has entered marks since you downloaded the table, download it again and rerun this "
                    "command first.")
 NO_UPLOAD = "nothing to upload yet, because the platform's column has a different maximum"
@@ -76,35 +69,6 @@ class Semester(Protocol):
 
     def settle(self, export: Export, column: str, download: Download) -> tuple[Settled, Comparison, dict[int, int]]:
         """Returns the points that count, in the rows of a gradebook; their comparison; and its row for each."""
-
-
-def fill_gradebook(csv_text: str, results: Sequence[Data], column: str) -> tuple[str, list[str]]:
-    """Writes each hand-in's points into its student's row; of several attempts, those of the last.
-
-    Args:
-        csv_text: the gradebook as it was exported, with its sign at the beginning and its ends of lines.
-        results: the hand-ins of results.json.
-        column: the name of the column; a new one is added if there is none.
-
-    Returns:
-        The filled gradebook, and one sentence for each thing to look at, such as a hand-in without a row.
-
-    Raises:
-        GradebookError: the text is no table, or no column of it says who somebody is.
-    """
-    text, settled = filled(csv_text, cast("Sequence[Entry]", results), column, Rules())
-    return text, settled.notes
-
-
-def add_marks(results: Sequence[Data], csv_text: str) -> list[Data]:
-    """The results with points that were given by hand: two columns, a hand-in's name and points to add.
-
-    Raises:
-        GradebookError: a name that no hand-in has, a name twice, or points that are no number.
-    """
-    rules = Rules([("the marks", rows_in(csv_text.encode("utf-8", "replace"), "the marks"))])
-    marked = settle(cast("Sequence[Entry]", results), Roster([["name"]], 0), rules).hand_ins
-    return [dict(marked[hand_in["name"]]) for hand_in in results]
 
 
 def _kept(out: Output, files: dict[str, str], one: Entry) -> Result | None:

@@ -27,6 +27,7 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from dslab.common.outputs import Output
+from dslab.marks.conversion.records import upgraded_export
 from dslab.marks.conversion.reports import convert_reports, note_format
 from dslab.marks.decisions.sheet import Sheet, sheet_in
 from dslab.marks.gradebook_rows import Rules, Settled, settle
@@ -43,12 +44,10 @@ from dslab.marks.platforms.times import time_of
 from dslab.marks.results import Entry, unmarked
 from dslab.marks.text import points_text, some, visible
 from dslab.marks.time_zones import CourseZone
-from dslab.marks.uploads.old_records import upgraded_export
 from dslab.marks.uploads.questions import in_toml
 
 Data = dict[str, Any]
 FILE, COPIES = "export.json", "export"
-_OWN_DEADLINES = "export/semester-extensions.csv"  # a table that earlier editions made from the semester file
 SCHEMA = 1
 _KNOWN_BY = ("login", "mail", "id", "name")
 
@@ -139,8 +138,7 @@ class Export:
         self.rules = Kept(**deepcopy(last["rules"]))
         if not self.rules.due:
             self.rules.late_penalty = None
-        self.flags = Kept(**last["flags"]) if "flags" in last else deepcopy(self.rules)
-        self.flags.extensions = [table for table in self.flags.extensions if table["source"] != _OWN_DEADLINES]
+        self.flags = Kept(**deepcopy(last["flags"]))
         tables = [last["gradebook"], *self.rules.marks, *self.rules.extensions, *self.flags.marks,
                   *self.flags.extensions]
         texts = [one[part] for one in tables for part in ("name", "source", "copy")]
@@ -151,7 +149,7 @@ class Export:
         if last["schema"] > SCHEMA:
             raise ValueError
         self.history = History(last)
-        self.worksheet_saved = float(last.get("worksheet_saved", 0))
+        self.worksheet_saved = float(last["worksheet_saved"])
         self.last = last
 
     @cached_property

@@ -8,16 +8,15 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping
 
-from dslab.marks.gradebook_rows import Rules, Settled, settle
+from dslab.marks.gradebook_rows import Settled
 from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.columns import column_of, doubts, is_calculated, new_column, platform_of
 from dslab.marks.platforms.headings import cell_of, column_name, is_excused, key, kind_of, number_of
 from dslab.marks.platforms.roster import Roster, fit_of_headings, heading_row
 from dslab.marks.platforms.tables import GradebookError, Rows, no_formula, table_of
 from dslab.marks.platforms.upload_file import upload_text
-from dslab.marks.results import Entry
 from dslab.marks.steps.row_doubts import row_doubts
 from dslab.marks.text import points_text, some, visible
 
@@ -156,19 +155,6 @@ class Book:
     def for_upload(self, rows: Collection[int], places: Collection[int]) -> str:
         """The text whose import changes only these rows and columns. A table of no known platform stays whole."""
         return upload_text(self.table, self.roster, rows, places) if platform_of(self.roster) else self.table.text
-
-
-def filled(csv_text: str, results: Sequence[Entry], column: str, rules: Rules,
-           name: str = "the gradebook") -> tuple[str, Settled]:
-    """The gradebook with the points in it, and how they came about.
-
-    Raises:
-        GradebookError: the gradebook or one of the rules can't be used.
-    """
-    book = Book(csv_text, name)
-    settled = settle(results, book.roster, rules, book.excused(book.place_to_fill(column)))
-    fill(book, column.strip(), settled)
-    return book.table.text, settled
 
 
 def fill(book: Book, column: str, settled: Settled, uploaded: Collection[int] | None = None) -> int:

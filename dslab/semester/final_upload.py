@@ -7,12 +7,12 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from dslab.marks.conversion.records import cells_from_last_run
 from dslab.marks.gradebook_column import Book
 from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.platforms.columns import is_moodles_gradebook
 from dslab.marks.uploads.comparison import ACCEPTED, Comparison, Rulings
 from dslab.marks.uploads.download import Download, mark_in
-from dslab.marks.uploads.old_records import cells_from_last_run
 from dslab.marks.uploads.record import RECORD, Cell, Uploads
 from dslab.semester.deciders import LAST_RUN
 from dslab.semester.people import Class

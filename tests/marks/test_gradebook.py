@@ -10,7 +10,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from dslab.marks.cli import GradebookError, add_marks, fill_gradebook
+from dslab.marks.gradebook_rows import Rules, settle
+from dslab.marks.platforms.roster import Roster
+from dslab.marks.platforms.tables import GradebookError, rows_in
+from tests.marks.filling import fill_gradebook
 from tests.marks.saved_rules import main
 
 MOODLE = (
@@ -210,7 +213,8 @@ def test_marks_given_by_hand_are_added(folder):
 def test_marks_that_cannot_be_meant(marks, says):
     """A typing error must not lose somebody's points."""
     with pytest.raises(GradebookError, match=says):
-        add_marks([one("anna"), one("ben")], marks)
+        rules = Rules([("the marks", rows_in(marks.encode(), "the marks"))])
+        settle([one("anna"), one("ben")], Roster([["name"]], 0), rules)
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,6 @@ from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
 from dslab.exams import cli as exam
 from dslab.grading import cli as grade
-from dslab.marks.cli import fill_gradebook
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal
 from dslab.marks.lateness import is_late_by
@@ -32,6 +31,7 @@ from dslab.marks.results import result_for
 from dslab.semester import cli as semester
 from tests.cases import slow_case
 from tests.marks import saved_rules as gradebook
+from tests.marks.filling import fill_gradebook
 from tests.marks.test_marks_and_lateness import ASSIGNMENT
 
 INPUTS = Path(__file__).parents[1] / "inputs" / "moodle"

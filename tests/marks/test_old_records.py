@@ -5,9 +5,9 @@ import shutil
 
 import pytest
 
+from dslab.marks.conversion.records import cells_from_last_run, upgraded_export, upgraded_uploads
 from dslab.marks.export_record import Export
 from dslab.marks.platforms.tables import read_rows
-from dslab.marks.uploads.old_records import cells_from_last_run, upgraded_export, upgraded_uploads
 from dslab.marks.uploads.record import uploads_of
 from dslab.semester.people import roster_in
 from tests.places import ROOT
@@ -36,6 +36,7 @@ def test_its_marks_count_as_exported_although_it_has_no_record_of_uploads(export
 
 def test_what_a_record_says_itself_stands():
     record = {"weekly": True, "filled": "gradebook.csv", "granted": {"a": None}, "students": [{"held": ["lost"]}]}
+    record |= {"rules": {"strike": ["a"]}, "flags": {"extensions": []}, "worksheet_saved": 5}
     assert upgraded_export(record) == record
     cells = [{"shown": "0", "is_early": False}, {"shown": "0"}, {"shown": "3"}]
     assert [cell["is_early"] for cell in upgraded_uploads({"cells": cells})["cells"]] == [False, True, False]

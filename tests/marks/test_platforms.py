@@ -11,10 +11,11 @@ import pytest
 
 from dslab.grading.reading.discovery import find_hand_ins
 from dslab.grading.reading.submission_metadata import described
-from dslab.marks.cli import GradebookError, fill_gradebook
 from dslab.marks.file_names import file_names
 from dslab.marks.platforms.feedback import write_feedback
+from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.platforms.times import time_of
+from tests.marks.filling import fill_gradebook
 
 PLAIN = "Last Name,First Name,Username,Lab\nEk,Anna,anna_ek,\nO'Hara,Jürgen,jo,\n"
 GERMAN = ("Vorname,Nachname,ID-Nummer,Institution,E-Mail-Adresse,Aufgabe: Lab (Punkte),Aufgabe: Lab (Prozentsatz)\n"

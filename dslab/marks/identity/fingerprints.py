@@ -28,12 +28,3 @@ def fingerprint_of(hand_in: Mapping[str, Any]) -> str:
 def attempt_code(hand_in: Mapping[str, Any], student: str) -> str:
     """Return what a decision calls a hand-in. `student` is that of its `Origin`."""
     return code_for(student, fingerprint_of(hand_in))
-
-
-def former_fingerprint(old: Mapping[str, Any], new: Mapping[str, Any]) -> str:
-    """Return the fingerprint that a hand-in takes over from its earlier result, or "" if there is none."""
-    if "content" in old:
-        return str(old.get("former", "")) if old["content"] == new.get("content") else ""
-    can_compare = "digest" in old and "digest" in new and "exam" not in old  # an exam's digest is not of its bytes
-    is_same = not can_compare or old["digest"] == new["digest"]
-    return fingerprint_of(old) if is_same and "content" in new else ""

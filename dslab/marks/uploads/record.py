@@ -16,13 +16,13 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.common.outputs import Output, is_same
+from dslab.marks.conversion.records import upgraded_uploads, uploads_from_export
 from dslab.marks.export_record import FILE, Export
 from dslab.marks.platforms.columns import maximum_of, platform_of
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, read_bytes
 from dslab.marks.uploads.download import EXCUSED, Download, Newest, is_same_mark
-from dslab.marks.uploads.old_records import upgraded_uploads, uploads_from_export
 
 RECORD = "export/platform.json"
 ACCEPTED = "This is the mark that was entered on the learning platform. No bonus or deduction changes it."

@@ -1,17 +1,20 @@
 """Brings the records of earlier editions into today's form as they are read, so that no other module tells them apart.
 
-These are a folder's export.json, the record of a column on the platform, and what stands in for that record where an
-edition kept none. Nothing here writes a file. A damaged record raises whatever reading it by today's keys raises.
+These are a folder's export.json, a hand-in's fingerprint, the record of a column on the platform, and what stands in
+for that record where an edition kept none. Nothing here writes a file. A damaged record raises whatever reading it by
+today's keys raises.
 """
 
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 from dslab.marks.gradebook_column import Book
+from dslab.marks.identity.fingerprints import fingerprint_of
 from dslab.marks.platforms.columns import platform_of
 from dslab.marks.platforms.headings import cell_of, number_of
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
@@ -19,13 +22,20 @@ from dslab.marks.text import points_text
 from dslab.marks.uploads.download import EXCUSED, mark_in
 
 Data = dict[str, Any]
+_OWN_DEADLINES = "export/semester-extensions.csv"  # a table that earlier editions made from the semester file
 
 
 def upgraded_export(record: Data) -> Data:
     """Return export.json with the keys that its edition did not write."""
     students = [{"held": [], **student} for student in record["students"]]
-    defaults: Data = {"weekly": False, "filled": ""}
-    return defaults | record | {"students": students}
+    rules = record["rules"]
+    # Before there were "flags", every rule carried over to the next export.
+    flags = dict(record.get("flags", rules))
+    if "flags" not in record and not rules.get("due"):
+        flags["late_penalty"] = None
+    flags["extensions"] = [table for table in flags.get("extensions", ()) if table["source"] != _OWN_DEADLINES]
+    defaults: Data = {"weekly": False, "filled": "", "worksheet_saved": 0}
+    return defaults | record | {"students": students, "flags": flags}
 
 
 def upgraded_uploads(record: Data) -> Data:
@@ -63,3 +73,12 @@ def cells_from_last_run(file: Path, column: int) -> list[Data]:
         for entry in json.loads(file.read_text("utf-8"))
         if "provisional" not in entry["mark"]
     ]
+
+
+def former_fingerprint(old: Mapping[str, Any], new: Mapping[str, Any]) -> str:
+    """Return the fingerprint that a hand-in takes over from its earlier result, or "" if there is none."""
+    if "content" in old:
+        return str(old.get("former", "")) if old["content"] == new.get("content") else ""
+    can_compare = "digest" in old and "digest" in new and "exam" not in old  # an exam's digest is not of its bytes
+    is_same = not can_compare or old["digest"] == new["digest"]
+    return fingerprint_of(old) if is_same and "content" in new else ""
