@@ -30,7 +30,7 @@ def upgraded_export(record: Data) -> Data:
     students = [{"held": [], **student} for student in record["students"]]
     rules = record["rules"]
     # Before there were "flags", every rule carried over to the next export.
-    flags = dict(record.get("flags", rules))
+    flags: Data = {**record.get("flags", rules)}
     if "flags" not in record and not rules.get("due"):
         flags["late_penalty"] = None
     flags["extensions"] = [table for table in flags.get("extensions", ()) if table["source"] != _OWN_DEADLINES]
