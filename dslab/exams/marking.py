@@ -314,6 +314,7 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
         if download:
             absent = [{"name": marking.entries[code]["student"].called} for code in sorted(marking.absent)]
             download.refuse_partial([*(dict(data) for data, _ in graded), *absent], reports)
+            download.keep_attempts(reports)
         graded = sorted([*graded, *marking.on_paper([data for data, _ in graded])], key=lambda one: one[0]["name"])
         for data, answers in graded:
             data.setdefault("content", fingerprint(answers)[:16])  # of typed answers

@@ -233,7 +233,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         with Cluster(options.scheduler) if options.scheduler else Here(workers) as machine:
             assignment = _gradable_on(machine, assignment, bool(options.scheduler))
             layers = _layers(machine.layers(), options.allow_reduced, getattr(options, "is_own_sample", False))
-            if download:  # only now, so that a refused run leaves the list of attempts as it was
+            if download:
                 download.compare(assignment, about, out, bool(options.again))
             kept = download.kept if download else []
             with progress_bar(len(found)) as bar:
@@ -245,7 +245,9 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
                 )  # fmt: skip
         results = [result | {"json": {**result["json"], **about[result["json"]["name"]]}} for result in graded.results]
         waiting = [{"name": name, **about[name]} for name in sorted(about.keys() - graded.seconds.keys())]
-        waiting += download.waiting if download else []
+        if download:
+            download.keep_attempts(out)
+            waiting += download.waiting
         if download and download.add_reports and not graded.stopped:  # first, since the front page links to them
             download.add_reports(downloaded, out, download.is_whole_class)
         archives = write_reports(assignment, results + kept, out, isolation=confinement.isolation(layers),

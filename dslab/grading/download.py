@@ -69,7 +69,7 @@ class Download:
     ) -> list[Found]:
         """Returns the hand-ins to grade, with the kept attempts. `about` then describes these.
 
-        No attempt counts as kept until `compare` or `refuse_partial` has accepted the download.
+        No attempt counts as kept until `keep_attempts` is called.
         """
         self._before = earlier_hand_ins(out.path)
         self._attempts = read_attempts(out.path)
@@ -150,6 +150,9 @@ class Download:
                 f"this download is missing {some(visible(name, 120) for name in absent)}, so nothing was changed: pass "
                 f"all the hand-ins and tables of answers, or withdraw one by deleting its file in {out.path / FOLDER}"
             )
+
+    def keep_attempts(self, out: Output) -> None:
+        """Saves the list of attempts. Call it once nothing can refuse the run, so that the list fits the results."""
         self._attempts.save(out.path)
 
     def _absent(self, hand_ins: Sequence[Data], out: Output) -> Iterator[tuple[Data, Result | None]]:
@@ -166,7 +169,6 @@ class Download:
         for name, result in kept.items():
             if "problem" in result["json"] or not kept_result(out.path / FOLDER, files[name], name):
                 keep_result(out, files[name], result)
-        self._attempts.save(out.path)
 
 
 def _submission_of(hand_in: Mapping[str, Any]) -> Data:

@@ -100,7 +100,8 @@ def _rows(
         if settled:
             match = settled.matches.get(name) or settled.roster.match(hand_in, origin)
             claimed.update(() if is_only_kept(hand_in) else match.rows)
-            row |= {"code": settled.matching.codes.get(name, ""), "time": settled.times.get(name)}
+            time = settled.decided_times.get(name, settled.times.get(name))  # "on time" is no time of arrival
+            row |= {"code": settled.matching.codes.get(name, ""), "time": time}
             row["is_unknown"] = not (match.rows and match.clear)
             if not row["is_unknown"]:
                 row["student"] = str(match.rows)

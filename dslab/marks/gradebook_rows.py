@@ -84,7 +84,7 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     log.doubts.extend([*owner_doubts(hand_ins, matching), *submission_doubts(counted, matching)])
     settled = Settled(
         rules, matching, most, hand_ins, counted, all_excused,
-        lateness.times, lateness.extended, log.lines, log.routine, log.doubts,
+        lateness.times, lateness.decided, lateness.extended, log.lines, log.routine, log.doubts,
     )  # fmt: skip
     raise_holds(settled)
     return settled
@@ -117,7 +117,7 @@ class Settled:
         most: the work's points, if any hand-in states them.
         hand_ins: by name, as in results.json, with marks and lateness.
         counted: by row, the hand-in that counts, with the student's own marks. Its points may be held.
-        times, extended: as in `Lateness`.
+        times, decided_times, extended: as in `Lateness`.
         lines, routine: as in `Log`.
         doubts: the open ones. One that is raised or confirmed later takes effect at once.
         moved_from: the arguments of `move_to`, with the roster from before.
@@ -130,6 +130,7 @@ class Settled:
     counted: dict[int, Entry]
     excused: set[int]
     times: dict[str, datetime]
+    decided_times: Mapping[str, datetime | None]
     extended: dict[str, datetime]
     lines: list[str]
     routine: set[str]

@@ -46,11 +46,6 @@ def roster_in(rows: Rows) -> Roster | None:
     return None if (heading := heading_row(rows)) is None else Roster(rows, heading)
 
 
-def has_group_submissions(book: Roster | None) -> bool:
-    """Whether a table is Moodle's worksheet of an assignment that students submit in groups."""
-    return bool(book and book.participants and any(map(book.team, book.students)))
-
-
 class People(Roster):
     """The class as one assignment knows it: by the class list, and by the platform's table for that assignment.
 
@@ -75,7 +70,7 @@ class People(Roster):
                     found[row] = len(rows)
                     rows.append([*book.person(row)[:4], ""])
         # Any other table's groups may be tutorial groups.
-        self._with_groups = self._books[:1] if not teams and has_group_submissions(self.own_table) else []
+        self._with_groups = [pair for pair in self._books[:own] if not teams and pair[0].has_group_submissions]
         self._listed = set(self._books[0][1].values()) if own else set()
         self._rows_in = [{student: row for row, student in found.items()} for _, found in self._books]
         self._places: dict[str, tuple[int, list[int], list[int]]] = {}  # by hand-in: a book, its rows, the students

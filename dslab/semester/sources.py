@@ -44,7 +44,7 @@ from dslab.marks.uploads.download import Download
 from dslab.marks.uploads.record import is_other_worksheet, uploads_of
 from dslab.semester.deciders import for_reports, for_table
 from dslab.semester.late_days import Budget, hold_uncertain, require_times, tell_balances
-from dslab.semester.people import Class, People, has_group_submissions, roster_in, told_at
+from dslab.semester.people import Class, People, roster_in, told_at
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
 from dslab.semester.platform import downloads, read_rulings
 from dslab.semester.rules import join_rules
@@ -289,7 +289,8 @@ class _Reports:
             results = list(map(_without_paper, results))
         results += [one | {"points": 0, "problem": MACHINE} for one in waiting]
         self.is_exam = any("exam" in hand_in for hand_in in results)
-        if "teams" not in work.section and (self.is_exam or has_group_submissions(self.book)):
+        self.has_moodle_groups = bool(self.book and self.book.has_group_submissions)
+        if "teams" not in work.section and (self.is_exam or self.has_moodle_groups):
             teams = {}  # those at the top of the file do not apply
         self.people = course.for_assignment(self.book, teams)
         self.comparison = self._comparison([column] * bool(filling or self.export.last) + [source.name], filling)
@@ -420,7 +421,7 @@ class _Reports:
     def _hold_changed_teams(self, work: Work, decisions: Sequence[Decision]) -> None:
         extensions = [decision.section for decision in decisions if decision.kind in ("until", "days")]
         extended = [name for section in extensions for name in section.texts("student")]
-        is_from_moodle = not self.people.teams and has_group_submissions(self.book)
+        is_from_moodle = not self.people.teams and self.has_moodle_groups
         is_lecturers_list = not is_from_moodle and self.course.has_fixed_teams(work.section)
         if rows := FormerTeams(self.export.last, self.people).affected(self.settled, extended, is_lecturers_list):
             self.settled.doubts.raise_doubt("new-team", rows)

@@ -22,6 +22,7 @@ from tests.semester.lab_class import (
     pack,
     plan,
     points,
+    text_of,
     totals,
     week,
     write,
@@ -175,13 +176,18 @@ def test_an_ignored_upload_does_not_bring_back_a_kept_one_by_itself():
     assert marks() == HELD
 
 
-def test_a_file_that_one_member_of_a_moodle_group_has_sent_holds_the_others():
+def in_groups(*groups):
+    """Let the class submit in these groups, of which only the Owls have uploaded anything."""
     plan('worksheet = "lab-sheet.csv"\nlate_penalty = 0')
-    download_worksheet(("a", 9, FULL), B)
+    download_worksheet(*((login, 9, FULL) for login, group in zip("abcd", groups, strict=True) if group == "Owls"))
     lines = Path("lab-sheet.csv").read_text().splitlines()
-    groups = ["Group", "Owls", "Owls", "Bats", "Bats"]
-    write("lab-sheet.csv", "".join(f"{line},{group}\n" for line, group in zip(lines, groups, strict=True)))
+    cells = zip(lines, ["Group", *groups], strict=True)
+    write("lab-sheet.csv", "".join(f"{line},{group}\n" for line, group in cells))
     pack({"Owls_1_assignsubmission_file/lab.ipynb": FULL})
+
+
+def test_a_file_that_one_member_of_a_moodle_group_has_sent_holds_the_others():
+    in_groups("Owls", "Owls", "Bats", "Bats")
     write("mail/c.ipynb", HALF)
     week("mail")
     assert totals() == {"a": 100, "b": 100, "c": 50, "d": None}
@@ -232,4 +238,48 @@ def test_a_student_with_two_rival_hand_ins_is_counted_once():
     said = week("mail", "--gradebook", "lab-sheet.csv")
     assert "lab: 1 final, 1 held," in said
     (row,) = rows("lab")
-    assert '"right" if no hand-in should count' in row["evidence"]
+    assert '"right" if no hand-in should count, which gives no points' in row["evidence"]
+
+
+def test_a_sent_file_holds_the_groupmate_even_if_the_other_groups_have_one_member():
+    in_groups("Owls", "Larks", "Bats", "Bats")
+    write("mail/c.ipynb", HALF)
+    week("mail")
+    assert totals() == {"a": 100, "b": 0, "c": 50, "d": None}
+
+
+def test_a_member_whom_owners_leaves_out_of_the_groups_upload_is_not_held():
+    in_groups("Owls", "Owls", "Bats", "Bats")
+    plan('worksheet = "lab-sheet.csv"\nlate_penalty = 0\nowners = { "Bats_2_assignsubmission_file" = "c" }')
+    pack({"Owls_1_assignsubmission_file/lab.ipynb": FULL, "Bats_2_assignsubmission_file/lab.ipynb": HALF})
+    week()
+    assert totals() == {"a": 100, "b": 100, "c": 50, "d": 0}
+
+
+def test_the_row_says_that_choosing_an_attempt_also_chooses_its_earlier_time():
+    moodle(("a", 9, FULL), B)
+    moodle(("a", 13, FULL), B)
+    write("mail/a.ipynb", HALF)
+    week("mail")
+    (row,) = rows("lab")
+    assert "came at 2026-11-13 12:00 (an earlier worksheet said 2026-11-09 12:00, which counts if" in row["evidence"]
+
+
+def test_a_decided_on_time_is_not_shown_as_a_time_of_arrival():
+    moodle(("a", 9, HALF), B)
+    moodle(("a", 13, FULL), B)
+    assert "at 2026-11-13 12:00" in text_of("lab/index.html")
+    add_row("lab", "a", "time", "on time")
+    week()
+    assert marks() == (20, 100)
+    assert "at 2026-11-10 18:00" not in text_of("lab/index.html")
+
+
+def test_a_run_whose_own_answers_fail_leaves_the_list_of_attempts_alone():
+    moodle(("a", 9, HALF), B)
+    before = Path("lab/attempts/kept.json").read_bytes()
+    plan('worksheet = "lab-sheet.csv"', check="assert double(4) == 9")
+    download_moodle_zip(("a", 13, FULL), B)
+    refused = commands.run("week", "lab", "in.zip")
+    assert refused.status == 2 and "Your own answers score" in refused.said
+    assert Path("lab/attempts/kept.json").read_bytes() == before

@@ -138,20 +138,21 @@ class _Asker:
             hand_in = marks.hand_ins[name]
             time = marks.times.get(name)
             when = f"at {time:%Y-%m-%d %H:%M}" if time else "at an unknown time"
-            decided_times = marks.rules.decided.times
-            if (code := marks.matching.codes[name]) in decided_times and not decided_times[code]:
-                when = "on time, as you decided"
-            elif not time and (earlier := marks.matching.listed_times(name)):
-                when += f" (an earlier worksheet said {earlier[0]:%Y-%m-%d %H:%M})"
+            first = min(marks.matching.listed_times(name), default=time)
+            if name in marks.decided_times:
+                when = f"{when if marks.decided_times[name] else ON_TIME}, as you decided"
+            elif first != time:
+                effect = ", which counts if you choose this attempt" if question == ATTEMPT else ""
+                when += f" (an earlier worksheet said {first:%Y-%m-%d %H:%M}{effect})"
             worth = "cannot be graded" if "problem" in hand_in else f"gives {points_text(hand_in['points'])} points"
             if question == ATTEMPT or name == counted:
                 which = "kept attempt" if "absent" in hand_in else "attempt"
-                yield f"The {which} {code} ({name}) came {when}, and {worth}."
+                yield f"The {which} {marks.matching.codes[name]} ({name}) came {when}, and {worth}."
 
     def _effect_of_right(self, row: int) -> str:
         if hand_in := self._marks.counted.get(row):
             return f" to keep the {points_text(hand_in['points'])} points so far"
-        return " if no hand-in should count"
+        return " if no hand-in should count, which gives no points"
 
     def _evidence(self, kind: str, question: str, sentences: Sequence[str], effect: str) -> str:
         cause = KINDS[kind].cause

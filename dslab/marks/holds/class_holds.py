@@ -16,6 +16,7 @@ from dslab.marks.holds.value import holding_flags, reasons_in
 from dslab.marks.overrides import has_points
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student
+from dslab.marks.platforms.origins import Origin
 from dslab.marks.platforms.roster import Match, Roster
 from dslab.marks.results import MACHINE, Entry, has_no_full_sheet, is_only_kept, unmarked
 from dslab.marks.steps.rules import Rules
@@ -43,6 +44,10 @@ class GradedClass(Protocol):
     @property
     def matches(self) -> Mapping[str, Match]:
         """The rows of each hand-in."""
+
+    @property
+    def origins(self) -> Mapping[str, Origin]:
+        """What the platform says of each hand-in."""
 
     def is_canvas_group(self, name: str) -> bool:
         """Tell whether Canvas named a hand-in after something other than one of its students."""
@@ -200,10 +205,13 @@ def _without_a_hand_in(settled: GradedClass) -> Found:
 def _groupmates_of_senders(settled: GradedClass) -> Iterator[Doubt]:
     """In Moodle's group submissions, a file that one member has sent by e-mail may be the whole group's."""
     roster, worksheet = settled.roster, settled.roster.own_table
-    if not worksheet or not worksheet.participants or all(len(match.rows) < 2 for match in settled.matches.values()):
+    # Without an upload to Moodle, the worksheet may be another assignment's, which only serves as the class list.
+    is_from_moodle = any(origin.platform == "moodle" for origin in settled.origins.values())
+    if not (is_from_moodle and worksheet and worksheet.has_group_submissions):
         return
+    sent = {name for name, origin in settled.origins.items() if not origin.platform}
     groups = {row: worksheet.team(place) for place, row in roster.own_rows.items() if worksheet.team(place)}
-    with_work = {groups[row] for row in hand_ins_by_row(settled) if row in groups}
+    with_work = {groups[row] for row, names in hand_ins_by_row(settled).items() if row in groups and sent & set(names)}
     for row in sorted(lacking_work(settled)):
         if groups.get(row) in with_work:
             advice = "if it counts for the whole group, list the members under `owners`"

@@ -232,6 +232,11 @@ class Roster:
         return bool(self.participants) and not any(self.columns[way] for way in WHO if way != "id")
 
     @property
+    def has_group_submissions(self) -> bool:
+        """Whether this is Moodle's worksheet of an assignment that students submit in groups."""
+        return bool(self.participants) and any(map(self.team, self.students))
+
+    @property
     def own_table(self) -> Roster | None:
         """The platform's table for the assignment, if there is one."""
         return self

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
@@ -21,7 +21,7 @@ class Lateness:
 
     Attributes:
         times: when it came, if the platform says so or the lecturer has decided it.
-        decided: those with such a decision.
+        decided: the times of such decisions; None stands for "on time".
         granted: its own deadline in Moodle's worksheet; None if that could not be read.
         extended: its own deadline, from Moodle or from the lecturer.
         days: how many days late it is. One that is only marked as late, without a time, has one day.
@@ -37,7 +37,7 @@ class Lateness:
     unclear: list[str] = field(default_factory=list)
     table_doubts: list[TableDoubt] = field(default_factory=list)
     late_days: Mapping[int, int] = field(default_factory=dict)
-    decided: Collection[str] = ()
+    decided: Mapping[str, datetime | None] = field(default_factory=dict)
 
 
 def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: Rules, log: Log) -> Lateness:
@@ -64,7 +64,7 @@ def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: R
     days = {name: _days(deadline, times.get(name), own.get(name), name in marked_late) for name in hand_ins}
     unclear = [name for name in hand_ins if days[name] and name in granted and not granted[name] and name not in own]
     days |= dict.fromkeys(unclear, 0)
-    return Lateness(times, granted, own, days, unclear, table_doubts, rules.late_days, decided.keys())
+    return Lateness(times, granted, own, days, unclear, table_doubts, rules.late_days, decided)
 
 
 def _listed_time(hand_in: Entry, matching: Matching, rules: Rules) -> datetime | None:
