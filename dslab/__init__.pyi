@@ -300,14 +300,14 @@ def __getattr__(name: str) -> Any: ...  # the names of lessons
 # Type checkers take the first branch. Jedi takes the second, because it misreads these signatures.
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from dslab.check.exercises.calls import Situation as Situation
+    from dslab.check.exercises.situations import Situation as Situation
     from dslab.sim import Network as Network
     from dslab.sim import message as message
     from dslab.sim.case import Case as Case
     from dslab.sim.finding import Finding as Finding
     from dslab.sim.staging import Staging as Staging
 else:
-    from dslab.check.exercises.calls import Situation as _Situation
+    from dslab.check.exercises.situations import Situation as _Situation
     from dslab.sim import Network as _Network
     from dslab.sim.case import Case as _Case
     from dslab.sim.finding import Finding as _Finding

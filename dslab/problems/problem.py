@@ -11,10 +11,12 @@ from typing import Any
 
 from dslab.check.exercises.feedback import CheckFailed, stopped_answer, wrong_answer
 from dslab.check.exercises.printed import held_back
+from dslab.check.exercises.report import Report
 from dslab.common.first_answers import record_name
 from dslab.problems import limits
 from dslab.problems.reading import is_list, is_number, read_like, with_example
 from dslab.sim import DslabError
+from dslab.sim.feedback import feedback_lines
 from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import listed
 
@@ -24,6 +26,16 @@ _CONSTANTS: tuple[Any, ...] = (0, 1, True, False, [], "")
 _LONGEST_QUOTATION = 60
 _IMPORTS = re.compile(r"\A((?:(?:from|import) [^(\n]*\n+)*)")  # at the top of a starter
 _GLUE = "\N{NO-BREAK SPACE}"
+
+
+class WrongValue(CheckFailed):
+    """An answer is wrong as a whole. `shown` is that answer as the card quotes it."""
+
+    def __init__(self, name: str, answer: Any, question: str) -> None:
+        self.shown = quote(answer)
+        story = f"the answer is not {self.shown}."
+        report = Report.of(name, story, *feedback_lines(question=question))
+        super().__init__(report, observed=story, question=question)
 
 
 class WrongFormError(Exception):
@@ -147,9 +159,10 @@ class Judged(Blank):
                 question = self._ask(name, limits.limited(answer))
         else:
             question = self._ask(name, self._read(answer))
+        if question and callable(answer):
+            raise wrong_answer(name, "your function gives a wrong result.", question=question)
         if question:
-            story = "your function gives a wrong result." if callable(answer) else f"the answer is not {quote(answer)}."
-            raise wrong_answer(name, story, question=question)
+            raise WrongValue(name, answer, question)
 
     def _read(self, answer: Any) -> Any:
         """Return measured data in the form that the judge expects, and any other answer as it is."""

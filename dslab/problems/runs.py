@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from random import Random
 from typing import Any
 
-from dslab.check.exercises.break_it import judge_schedule
+from dslab.check.exercises.break_it import violation_by
 from dslab.check.exercises.fault_model import allowed_faults, first_breach
 from dslab.problems.problem import Blank, WrongFormError, quote
 from dslab.sim import System
@@ -61,18 +61,19 @@ class Run(Blank):
             raise WrongFormError(f"Write a list of actions, such as `{example}`, instead of {quote(answer)}.")
         if not actions:
             raise NotImplementedError
-        verdict = judge_schedule(
+        violation = violation_by(
             name,
             list(actions),
             self.flawed(),
             self.sound(),
             seed=self.seed,
+            par=None,
             question=self.question,
             allowed=self.allowed,
             commands=self.commands,
             given=self.given,
         )
-        self.violation = verdict.replace(f"{name}: right. Your schedule", "Your run", 1)
+        self.violation = f"Your run {violation}"
 
     def flaws(self, name: str) -> Iterator[str]:
         yield from super().flaws(name)

@@ -10,8 +10,8 @@ from string import ascii_uppercase
 from typing import Any
 from zlib import crc32
 
-from dslab.check.exercises.feedback import wrong_answer
-from dslab.problems.problem import Blank, Mistakes, WrongFormError, quote, read_mistakes
+from dslab.check.exercises.feedback import CheckFailed, wrong_answer
+from dslab.problems.problem import Blank, Mistakes, WrongFormError, WrongValue, quote, read_mistakes
 from dslab.problems.reading import (
     gist,
     is_list,
@@ -105,10 +105,10 @@ class Value(Blank):
             return
         for mistake, question in self.mistakes:
             if any(self._matches(reading, mistake) for reading in readings):
-                raise wrong_answer(name, self._story(meant), question=question)
+                raise self._failure(name, meant, question)
         if advice := self._advice(answer, meant):
             raise WrongFormError(advice)
-        raise wrong_answer(name, self._story(meant), question=self.question)
+        raise self._failure(name, meant, self.question)
 
     def _readings(self, answer: Any) -> list[Any]:
         """Return the ways to read an answer, the likeliest last."""
@@ -165,8 +165,13 @@ class Value(Blank):
         known = {form for value in self._known for form in _forms(value)}
         return not known or set(_forms(meant)) <= known
 
-    def _story(self, answer: Any) -> str:
-        """Say where an answer is wrong, so that its right items are not doubted too."""
+    def _failure(self, name: str, answer: Any, question: str) -> CheckFailed:
+        if story := self._wrong_item(answer):
+            return wrong_answer(name, story, question=question)
+        return WrongValue(name, answer, question)
+
+    def _wrong_item(self, answer: Any) -> str:
+        """Say where an answer is wrong, so that its right items are not doubted too. Return "" if it has no items."""
         given, right = plain(answer), plain(self.right)
         if isinstance(self.right, Mapping) and isinstance(answer, Mapping):
             if wrong := _strangers(answer, plain(set(self.right)), 0):
@@ -179,7 +184,7 @@ class Value(Blank):
         if isinstance(right, tuple) and isinstance(given, tuple) and len(given) == len(right) > 1:
             place = [_same(mine, wanted, self.within) for mine, wanted in zip(given, right, strict=True)].index(False)
             return f"item {place + 1} is not {quote(list(answer)[place])}."
-        return f"the answer is not {quote(answer)}."
+        return ""
 
     def flaws(self, name: str) -> Iterator[str]:
         yield from super().flaws(name)

@@ -9,6 +9,8 @@ from typing import Any
 
 Fact = str | tuple[str, str]  # a line as it stands, or a row with a label and a value
 QUESTION = "Question: "
+CALL = "The call"  # the label of the row that quotes a failing call
+CASE = "The case"  # the label of the row that tells the scenario
 FOLLOWS = "What follows"  # the label of the row that tells the harm
 ADVICE = "This advice does not affect your points."
 WARNING = "This answer may fail in the grader."
@@ -68,10 +70,7 @@ def with_question(text: str, question: str) -> str:
 
 
 def question_first(text: str) -> str:
-    """Moves the question up, so that it follows the finding and precedes the case, the stack and the schedule.
-
-    This is for display only. Stored results keep the question last, where the code that reads them expects it.
-    """
+    """Moves a stored report's question up, so that it precedes the case, the stack and the schedule."""
     facts, found, rest = text.partition(f"\n\n{QUESTION}")
     if not found:
         return text

@@ -7,7 +7,7 @@ import traceback
 from collections.abc import Iterable
 from contextlib import suppress
 from difflib import SequenceMatcher
-from typing import Any
+from typing import Any, NamedTuple
 
 from dslab.sim.bytecode import is_own
 from dslab.sim.message import Message
@@ -16,7 +16,6 @@ from dslab.sim.staging import DECLARATIONS
 
 MAX_LISTED = 40
 MAX_ADVICE = 1000  # characters that are accepted from a student's process
-LISTING = re.compile(r" This (?:node|message|object) has `.*")
 _CLOSE = 0.7
 # Python names these types when code iterates over, indexes or computes with a method instead of with its result.
 _METHOD = "(?:builtin_function_or_method|method)"
@@ -43,15 +42,29 @@ def attribute_advice(error: BaseException) -> str:
         return str(error.answer_advice)
     if isinstance(error, TypeError):
         return "A method was used without being called. Is a `()` missing?" if _UNCALLED.search(str(error)) else ""
+    return " ".join(filter(None, _advice(error)))
+
+
+def names_on_offer(error: BaseException | None) -> str:
+    """Returns the sentence of `attribute_advice` that lists an object's attributes, or ""."""
+    return _advice(error).listing if isinstance(error, AttributeError) else ""
+
+
+class _Advice(NamedTuple):
+    suggestion: str = ""
+    listing: str = ""
+
+
+def _advice(error: AttributeError) -> _Advice:
     with suppress(Exception):  # a student's own `__dir__` must not hide the original error
         if error.name and error.obj is not None and str(error).endswith(f"has no attribute {error.name!r}"):
-            return _advice(error, error.obj, error.name)
-    return ""
+            return _advice_on_name(error, error.obj, error.name)
+    return _Advice()
 
 
-def _advice(error: AttributeError, owner: object, wrong: str) -> str:
+def _advice_on_name(error: AttributeError, owner: object, wrong: str) -> _Advice:
     if isinstance(owner, dict) and wrong in owner:
-        return f'This is a dictionary, so write `["{wrong}"]` instead of `.{wrong}`.'
+        return _Advice(f'This is a dictionary, so write `["{wrong}"]` instead of `.{wrong}`.')
     names = set(_names(owner))
     for frame, _ in traceback.walk_tb(error.__traceback__):
         if frame.f_code.co_name == "__getattr__":  # a wrapper has passed the name on, but has names of its own
@@ -59,13 +72,15 @@ def _advice(error: AttributeError, owner: object, wrong: str) -> str:
     hidden = "|".join(kind for kind in _KINDS if not re.match(kind, wrong))
     offered = [name for name in names - {wrong} if not re.match(f"__|{hidden}", name)]
     ranked = sorted(offered, key=lambda name: (-_similarity(wrong, name), name))
-    sentences = [f"Did you mean `{name}`?" for name in ranked[:1] if _similarity(wrong, name) >= _CLOSE]
-    if ranked and not isinstance(owner, str | bytes | int | float):
-        noun = "node" if isinstance(owner, Node) else "message" if isinstance(owner, Message) else "object"
-        listed = ", ".join(f"`{name}`" for name in sorted(ranked[:MAX_LISTED]))
-        more = f" and {len(ranked) - MAX_LISTED} more" if len(ranked) > MAX_LISTED else ""
-        sentences.append(f"This {noun} has {listed}{more}.")
-    return " ".join(sentences)
+    if not ranked:
+        return _Advice()
+    suggestion = f"Did you mean `{ranked[0]}`?" if _similarity(wrong, ranked[0]) >= _CLOSE else ""
+    if isinstance(owner, str | bytes | int | float):
+        return _Advice(suggestion)
+    noun = "node" if isinstance(owner, Node) else "message" if isinstance(owner, Message) else "object"
+    listed = ", ".join(f"`{name}`" for name in sorted(ranked[:MAX_LISTED]))
+    more = f" and {len(ranked) - MAX_LISTED} more" if len(ranked) > MAX_LISTED else ""
+    return _Advice(suggestion, f"This {noun} has {listed}{more}.")
 
 
 def _names(owner: object) -> Iterable[str]:

@@ -12,9 +12,10 @@ from dslab.sim.wording import count, listed
 
 from ..invariants import title_of
 from .answers import Broken, find, not_answered, start_of
+from .error_text import sentence
 from .fault_model import allowed_faults, first_breach
-from .feedback import CheckFailed, schedule_lines, sentence, wrong_answer
-from .last_value import JudgeMessage
+from .feedback import CheckFailed, schedule_lines, wrong_answer
+from .outcome import CheckOutcome, right_answer
 
 ENDS_MS = 2_000  # a run goes on for this long after the last action, so that its consequences show
 NOT_COUNTED = ("this check counts your actions only once your schedule passes the check above. Read that check's "
@@ -23,7 +24,7 @@ NOT_COUNTED = ("this check counts your actions only once your schedule passes th
 
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
                    minutes: int = 10, question: str = "", allowed: str | Iterable[str] | None = "crash-recovery",
-                   commands: Sequence[Any] | None = None, given: Sequence[dict[str, Any]] = ()) -> str:
+                   commands: Sequence[Any] | None = None, given: Sequence[dict[str, Any]] = ()) -> CheckOutcome:
     """Checks that your schedule violates a property of the `broken` system, but not of the `sound` one.
 
     Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
@@ -60,10 +61,24 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         stale-read: right. Your schedule violates "Linearizable" with 3 actions. At 2021.27 ms, c2 read x and received
         None, but the value could only have been 1 (written by c1).
     """
+    violation = violation_by(name, schedule, broken, sound, seed=seed, par=par, question=question, allowed=allowed,
+                             commands=commands, given=given)
+    if not violation:
+        return not_answered(name, minutes)
+    return right_answer(name, f"Your schedule {violation}", wrap=False)
+
+
+def violation_by(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None,
+                 question: str, allowed: str | Iterable[str] | None, commands: Sequence[Any] | None,
+                 given: Sequence[dict[str, Any]]) -> str:
+    """Returns what a schedule violates, as a sentence without its subject, or "" if the schedule is empty.
+
+    The arguments and errors are those of `judge_schedule`.
+    """
     faults = None if allowed is None else allowed_faults(allowed)
     given = check_schedule(given, broken)
     if schedule is None or schedule == []:
-        return not_answered(name, minutes)
+        return ""
     try:
         actions = check_schedule(schedule, broken)
         if breach := first_breach(actions, given, broken, faults, commands):
@@ -112,19 +127,19 @@ def _breaks_both(case: Case, actions: list[Action], sound: System, right: Broken
 
 
 def _against_par(case: Case, actions: list[Action], mine: Broken, par: int | None) -> str:
-    """The line for a schedule that breaks what it should; CheckFailed if it is longer than par."""
+    """What a schedule violates, if it breaks what it should; CheckFailed if it is longer than par."""
     name = case.name
     length, _ = _length(actions)
     found = mine.verdict.violation
     assert found is not None
-    what = f'schedule violates "{mine.verdict.title}" with {length}'
+    what = f'violates "{mine.verdict.title}" with {length}'
     how = f"At {(mine.verdict.time_us or 0) / 1000:g} ms, {found.text}."
     if par is not None and len(actions) > par:
-        raise wrong_answer(name, f"your {what}, but this check allows at most {par}.",
+        raise wrong_answer(name, f"your schedule {what}, but this check allows at most {par}.",
                            *schedule_lines(case._replace(schedule=actions)),
                            question="Which of these actions can you remove, or combine into a single action?")
     remark = how if par is None else f"This check allows at most {par}."
-    return JudgeMessage(f"{name}: right. Your {what}. {remark}")
+    return f"{what}. {remark}"
 
 
 def _length(actions: list[Action]) -> tuple[str, str]:

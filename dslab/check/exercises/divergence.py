@@ -120,7 +120,7 @@ def first_change(old: Trace, new: Trace) -> tuple[float, list[str]]:
 
 
 def _moment(trace: Trace, event: Event) -> str:
-    what = occasion(trace, event).replace("takes a step", f"has an event of type `{event.kind}`")
+    what = occasion(trace, event, otherwise=f"has an event of type `{event.kind}`")
     return f"At {event.time_us // 1000} ms, {what}."
 
 
@@ -133,15 +133,15 @@ def _delays(here: Event, there: Event) -> Iterator[Difference]:
             yield Difference(name, *(f"the `{name[1:]}` timer is set to {run[name]:g} ms" for run in (mine, other)))
 
 
-def occasion(trace: Trace, event: Event) -> str:
-    """What starts a step, in words."""
+def occasion(trace: Trace, event: Event, otherwise: str = "takes a step") -> str:
+    """What starts a step, in words. `otherwise` follows the node's name if the event is of no usual kind."""
     if event.kind == "deliver" and event.message is not None:
         m = trace.messages[event.message]
         return f"{event.node} receives {_message(m)} from {m.source}"
     if event.kind == "timer":
         return f"{event.node}'s {event.detail} timer expires"
     verbs = {"start": "starts", "restart": "restarts", "join": "joins", "write": "finishes writing to its disk"}
-    return f"{event.node or 'the system'} {verbs.get(event.kind, 'takes a step')}"
+    return f"{event.node or 'the system'} {verbs.get(event.kind, otherwise)}"
 
 
 def _attributes(trace: Trace) -> set[str]:

@@ -8,8 +8,12 @@ from functools import partial
 from typing import Any
 
 from dslab.check.emptiness import note_empty
-from dslab.check.exercises.calls import Condition, Situation, called_through, judge_calls, try_calls
+from dslab.check.exercises.calling import called_through
+from dslab.check.exercises.calls import judge_calls, try_calls
+from dslab.check.exercises.outcome import CheckOutcome
+from dslab.check.exercises.situations import Situation
 from dslab.check.grading_mode import is_hidden_check
+from dslab.sim.feedback import Condition
 from dslab.sim.specification import Specification
 
 _MOST_HIDDEN_DRAWS = 30
@@ -24,7 +28,7 @@ def judge_generated(
     first: Iterable[tuple[Any, ...]] = (),
     right: str = "",
     minutes: int = 10,
-) -> str:
+) -> CheckOutcome:
     """Checks your answer on generated inputs, and shows the shortest one for which its result is wrong.
 
     Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.

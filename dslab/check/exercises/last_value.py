@@ -9,14 +9,10 @@ from enum import StrEnum
 from numbers import Real
 from typing import Any, NamedTuple
 
+from dslab.check.exercises.outcome import CheckOutcome
+
 NO_VERDICT = "it does not end in a verdict. Only a comparison with the model answer can show whether it has passed."
 _ABRIDGED = re.compile(r"<.*>|\.\.\.", re.DOTALL)  # how a `repr` shows that it leaves something out
-
-
-class JudgeMessage(str):
-    """What a judge says of a right answer. A check may end in it, whereas any other string could mean anything."""
-
-    __slots__ = ()
 
 
 class EndingKind(StrEnum):
@@ -42,7 +38,7 @@ def _is_a(value: object, module: str, name: str) -> bool:
 
 def verdict_of(value: Any) -> bool | None:
     """Return whether a value says that the answer has passed, or None if it is no kind of verdict."""
-    if isinstance(value, JudgeMessage):
+    if isinstance(value, CheckOutcome) and value.is_right:  # any other string could mean anything
         return True
     if _is_a(value, "unittest", "TestProgram"):
         value = value.result

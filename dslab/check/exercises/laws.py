@@ -20,8 +20,8 @@ from dslab.sim.watchdog import HandlerTimeout, watched
 from ..explorer.frozen import copied, freeze
 from ..shrink import without_single_items
 from .answers import not_answered
-from .feedback import folded, stopped_answer, wrong_answer
-from .last_value import JudgeMessage
+from .feedback import stopped_answer, wrong_answer
+from .outcome import CheckOutcome, right_answer
 
 REPLICAS = ("n1", "n2", "n3")
 DEPTH = 3                    # steps of the executions that are all tried
@@ -230,7 +230,8 @@ def _any_step(random: Random, commands: Sequence[str]) -> Step:
     return (replica, "merge", other) if random.random() < 0.4 else (replica, "do", random.choice(commands))
 
 
-def judge_laws(name: str, answer: Callable[..., Any], payload: Callable[[Any], Any], *, minutes: int = 10) -> str:
+def judge_laws(name: str, answer: Callable[..., Any], payload: Callable[[Any], Any], *,
+               minutes: int = 10) -> CheckOutcome:
     """Checks that the states of your replicated data type can be merged in any order.
 
     Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
@@ -259,10 +260,10 @@ def judge_laws(name: str, answer: Callable[..., Any], payload: Callable[[Any], A
         raise wrong_answer(name, "no operation changed the value that a reader sees, so the laws could not be tested.",
                            question="Does each operation return a changed state, and does `value` depend on it?")
     if found is None:
-        text = folded(f"{name}: right. Your merge was idempotent, commutative and associative. It was also monotone, "
-                      "which means that merging in an old state never undid a later operation. We tested all runs of "
-                      f"{DEPTH} steps on three replicas, and {RANDOM} longer runs.")
-        return JudgeMessage(text)
+        summary = ("Your merge was idempotent, commutative and associative. It was also monotone, which means that "
+                   "merging in an old state never undid a later operation. We tested all runs of "
+                   f"{DEPTH} steps on three replicas, and {RANDOM} longer runs.")
+        return right_answer(name, summary)
     raise wrong_answer(name, *found.text.splitlines(), question=QUESTIONS[found.law])
 
 

@@ -7,16 +7,18 @@ from collections.abc import Callable
 from functools import partial, wraps
 from typing import Any, NamedTuple
 
-from dslab.check.exercises.calls import Raised, call_again, call_answer, call_text, fits_in_sentence, outcome_of
+from dslab.check.exercises.calling import Raised, call_answer
 from dslab.check.exercises.divergence import Divergence, occasion
 from dslab.check.exercises.feedback import CheckFailed, Moment
 from dslab.check.exercises.printed import captured
+from dslab.check.exercises.wrong_calls import call_again, call_text, fits_in_sentence, outcome_of
 from dslab.check.invariants import first_violation
 from dslab.sim import Node, Trace
 from dslab.sim.feedback import FOLLOWS, Fact, Verbatim
 
 Function = Callable[..., Any]
 Decision = Any  # that of `protocols/returned.py`, which this layer may not import
+GIVEN = "Given"  # the label of the row with a wrong call's arguments
 _MOST_CALLS = 400  # different ones that are judged
 
 
@@ -60,7 +62,7 @@ def open_at_wrong_call(
         happened, given = _quoted_call(event.node, answer, wrong.arguments, found)
         expected = repr(decision.allowed(*wrong.arguments))
     link = f"Your function first decided wrongly at {event.time_us // 1000} ms, on {event.node}."
-    rows: list[Fact] = [("Given", given)] if given else []
+    rows: list[Fact] = [(GIVEN, given)] if given else []
     _open(failed, trace, Moment(event.id, link, decision.tab), happened, expected, rows)
     failed.call = partial(call_again, repeat, wrong.arguments, found)
     return [wrong.arguments, *(call.arguments for call in calls if call is not wrong)]

@@ -13,6 +13,7 @@ from typing import ParamSpec
 
 from ..grading_mode import is_in_grader
 from .feedback import wrong_answer
+from .outcome import CheckOutcome
 from .tripwire import Tripwire
 
 Arguments = ParamSpec("Arguments")
@@ -26,19 +27,19 @@ _IMPORT = re.compile(rb"""(?:^|[;:])[ \t]*(?:from\ +dslab[\w.]*\ +import\b|impor
                           |(?:import_module|__import__)\(["']dslab\b""", re.MULTILINE | re.VERBOSE)
 
 
-def own_work(check: Callable[Arguments, str]) -> Callable[Arguments, str]:
+def own_work(check: Callable[Arguments, CheckOutcome]) -> Callable[Arguments, CheckOutcome]:
     """A check that fails, whatever else it finds, if the answer runs a method of one of the course's servers.
 
     Its first argument is the exercise's id.
     """
 
     @wraps(check)
-    def watched(*arguments: Arguments.args, **options: Arguments.kwargs) -> str:
+    def watched(*arguments: Arguments.args, **options: Arguments.kwargs) -> CheckOutcome:
         reached: list[str] = []
         tripwire = Tripwire(reached.append, thread=threading.get_ident())  # a lab may be played meanwhile
         try:
             tripwire.watch(() if is_in_grader() else SERVERS)
-            text = check(*arguments, **options)
+            outcome = check(*arguments, **options)
         except Exception:
             if not reached:
                 raise
@@ -48,7 +49,7 @@ def own_work(check: Callable[Arguments, str]) -> Callable[Arguments, str]:
             raise wrong_answer(str(arguments[0]), "your answer runs one of the course's own servers "
                                                   f"({reached[0][:-2]}), so it earns no points: inherit only from "
                                                   "Node, and write each method yourself.")
-        return text
+        return outcome
 
     return watched
 

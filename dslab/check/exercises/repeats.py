@@ -16,6 +16,7 @@ from typing import Any, ParamSpec
 
 from dslab.check.exercises import printed
 from dslab.check.exercises.feedback import CheckFailed
+from dslab.check.exercises.outcome import CheckOutcome
 from dslab.check.exercises.pointer import Trial, TrialSpentError
 from dslab.check.grading_mode import is_grading, is_in_grader
 from dslab.sim.bytecode import reached_from
@@ -28,8 +29,8 @@ _MOST_STEPS = 7_000_000
 
 
 def repeatable(
-    check: Callable[Arguments, str], *, answers: int = 1, modules: Sequence[str] = ()
-) -> Callable[Arguments, str]:
+    check: Callable[Arguments, CheckOutcome], *, answers: int = 1, modules: Sequence[str] = ()
+) -> Callable[Arguments, CheckOutcome]:
     """Return a check whose failures have a `Trial` that repeats it, unless they bring their own.
 
     Args:
@@ -39,7 +40,7 @@ def repeatable(
     """
 
     @wraps(check)
-    def check_and_offer_trial(*arguments: Arguments.args, **options: Arguments.kwargs) -> str:
+    def check_and_offer_trial(*arguments: Arguments.args, **options: Arguments.kwargs) -> CheckOutcome:
         try:
             return check(*arguments, **options)
         except CheckFailed as failed:
@@ -75,9 +76,10 @@ def _place_of_answer(failed: CheckFailed, arguments: Sequence[Any], answers: int
     return next((place for place in range(1, 1 + answers) if arguments[place] is called), 1)
 
 
-def _trial(check: Callable[..., str], arguments: Sequence[Any], place: int, modules: Sequence[str]) -> Trial | None:
+def _trial(
+    check: Callable[..., CheckOutcome], arguments: Sequence[Any], place: int, modules: Sequence[str]
+) -> Trial | None:
     """Return a trial whose only call is the whole check, with a changed copy at this position in its arguments."""
-    name = arguments[0]
     answer = arguments[place]
     wrap = next((exercise.server_with for exercise in arguments[place + 1 :] if hasattr(exercise, "server_with")), None)
     is_wrapped = isinstance(answer, type) and wrap is not None and answer.__module__ == wrap.__module__
@@ -89,7 +91,7 @@ def _trial(check: Callable[..., str], arguments: Sequence[Any], place: int, modu
     def passes(function: Function) -> bool:
         changed = list(arguments)
         changed[place] = wrap(function) if wrap and is_wrapped else function
-        return check(*changed).startswith(f"{name}: right")
+        return check(*changed).is_right
 
     return Trial(answer, [passes], _Repeats().accepts, are_cheap=False, modules=modules)
 

@@ -14,9 +14,10 @@ from dslab.sim.errors import BudgetError, DeterminismError
 
 from ..emptiness import note_case, note_empty
 from .answers import not_answered, stub_used
-from .feedback import CheckFailed, folded, sentence, without_place, wrong_answer
+from .error_text import sentence, without_place
+from .feedback import CheckFailed, wrong_answer
 from .generated import try_generated
-from .last_value import JudgeMessage
+from .outcome import CheckOutcome, right_answer
 from .printed import captured, held_back
 from .retry import Attempt, Retry, can_be_shown
 
@@ -47,7 +48,8 @@ class Exercise(Protocol):
     def judge(self, case: Case, trace: Trace) -> list[str]: ...
 
 
-def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> str:
+def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (),
+               minutes: int = 10) -> CheckOutcome:
     """Checks your node class by running the cases of an exercise, and stops at the first one that fails.
 
     Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
@@ -102,7 +104,7 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
             try_generated(name, answer, specification, [case.seed for case in cases])
         except NotImplementedError as error:
             return not_answered(name, minutes, stub_used(error, answer))
-    return JudgeMessage(folded(f"{name}: right. {exercise.RIGHT}"))
+    return right_answer(name, exercise.RIGHT)
 
 
 def _attempt(name: str, answer: Any, exercise: Exercise, case: Case) -> Attempt:

@@ -12,15 +12,17 @@ from dslab.sim import BudgetError, DslabError, simulate
 from dslab.sim.debuggers import no_breakpoints
 
 from .answers import not_answered
-from .feedback import CheckFailed, folded, student_line, wrong_answer
-from .last_value import JudgeMessage
+from .error_text import student_line
+from .feedback import CheckFailed, wrong_answer
+from .outcome import CheckOutcome, right_answer
 from .printed import Printed, held_back
 from .retry import Attempt, Retry
 from .search_results import failure_of
 from .silence import with_silence
 
 
-def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> str:
+def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10,
+                 **options: Any) -> CheckOutcome:
     """Checks your answer by searching for a run in which it fails, and opens any such run in a lab.
 
     Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
@@ -77,8 +79,7 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
         if failed:
             raise failed
     summary = found.text if hasattr(found, "broken") else repr(found).partition("\n")[0]
-    verdict = folded(f"{name}: right. {summary}")
-    return JudgeMessage(with_silence(name, verdict, replies, found))
+    return with_silence(name, right_answer(name, summary), replies, found)
 
 
 def _failure(name: str, found: Any) -> CheckFailed | None:

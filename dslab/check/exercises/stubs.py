@@ -8,7 +8,10 @@ from typing import Any
 from dslab.sim.wording import count
 
 from ..grading_mode import is_grading
-from .feedback import PACKAGE, CheckFailed, folded
+from .error_text import PACKAGE
+from .feedback import CheckFailed
+from .outcome import CheckOutcome, Status
+from .report import LaidOut, Report
 
 NOT_CHECKED = "not checked here, because"
 
@@ -17,7 +20,7 @@ class NotCheckedHere(CheckFailed):
     """While grading: this machine can't tell whether the answer is right. No grader gives a point for that."""
 
 
-def not_checked_here(name: str, because: str) -> str:
+def not_checked_here(name: str, because: str) -> CheckOutcome:
     """What a student reads when a check can't know, as on a stand-in. It is neither right nor wrong.
 
     Args:
@@ -27,13 +30,14 @@ def not_checked_here(name: str, because: str) -> str:
     Raises:
         NotCheckedHere: instead, while grading.
     """
-    text = folded(f"{name}: {NOT_CHECKED} {because}")
+    report = Report.of(name, f"{NOT_CHECKED} {because}")
     if is_grading():
-        raise NotCheckedHere(text)
-    return text
+        raise NotCheckedHere(report)
+    detail = f"This check cannot judge your answer, because {because}"
+    return CheckOutcome(report, Status.NOT_CHECKED, headline="Not checked here.", detail=detail)
 
 
-def not_answered(name: str, minutes: int, stub: str = "", *, what: str = "This exercise") -> str:
+def not_answered(name: str, minutes: int, stub: str = "", *, what: str = "") -> CheckOutcome:
     """What a student reads about an untouched stub.
 
     Args:
@@ -44,15 +48,20 @@ def not_answered(name: str, minutes: int, stub: str = "", *, what: str = "This e
     Raises:
         CheckFailed: instead, while grading.
     """
-    text = (
-        f"{what} is not answered yet. It takes about {count(minutes, 'minute')}.\n"
-        "Write your answer above, run its cell, and then run this cell again."
-    )
+    subject = what or "This exercise"
     if stub:
-        text = f"{what} uses {stub}, which is not answered yet.\nAnswer that first, and then run this cell again."
+        headline = f"{subject} uses {stub}, which is not answered yet."
+        text = f"{headline}\nAnswer that first, and then run this cell again."
+        detail = "Answer that first, and then check again."
+    else:
+        headline = f"{subject} is not answered yet."
+        estimate = f"It takes about {count(minutes, 'minute')}."
+        text = f"{headline} {estimate}\nWrite your answer above, run its cell, and then run this cell again."
+        detail = f"{estimate} Write your answer above, and then check again."
     if is_grading():
-        raise CheckFailed(f"{name}: {text}")
-    return text
+        raise CheckFailed(Report.of(name, LaidOut(text)))
+    status = Status.INCOMPLETE if stub or what else Status.UNANSWERED
+    return CheckOutcome(text, status, headline=headline, detail=detail)
 
 
 def stub_digest(code: str) -> str:

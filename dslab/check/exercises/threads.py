@@ -9,8 +9,9 @@ from dslab.sim.threads import STEP_MS
 
 from ..explorer.threads import Orders, explore_threads
 from .answers import not_answered
-from .feedback import CheckFailed, folded, sentence, wrong_answer
-from .last_value import JudgeMessage
+from .error_text import sentence
+from .feedback import CheckFailed, wrong_answer
+from .outcome import CheckOutcome, right_answer
 
 STATES, DEPTH = 3_000, 100      # of one search; a variable that grows uses them up in about two seconds
 QUESTIONS = {
@@ -20,7 +21,7 @@ QUESTIONS = {
 
 
 def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, str]]], *, right: str = "",
-                  minutes: int = 15) -> str:
+                  minutes: int = 15) -> CheckOutcome:
     """Checks that no interleaving of steps fails in any of several systems of threads.
 
     Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
@@ -60,7 +61,7 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
     except NodeError as error:
         raise wrong_answer(name, sentence(error)) from None
     summary = right or "The search tried every order of the steps and found no failure."
-    return JudgeMessage(folded(f"{name}: right. {summary}"))
+    return right_answer(name, summary)
 
 
 def _failure(name: str, story: str, found: Orders, questions: Mapping[str, str]) -> CheckFailed:

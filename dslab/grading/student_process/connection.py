@@ -18,7 +18,7 @@ from weakref import WeakValueDictionary
 
 from dslab.check.exercises import ungradable
 from dslab.check.exercises.attribute_advice import MAX_ADVICE
-from dslab.check.exercises.feedback import AnswerLine
+from dslab.check.exercises.error_text import AnswerLine
 from dslab.check.exercises.modules import Modules
 from dslab.common.limits import ANSWER_MEMORY
 from dslab.grading.student_process import wire_format

@@ -8,7 +8,9 @@ from typing import Any
 
 from dslab import programs, widgets
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import CheckFailed, folded, sentence, without_place, wrong_answer
+from dslab.check.exercises.error_text import sentence, without_place
+from dslab.check.exercises.feedback import CheckFailed, wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer, undecided
 from dslab.check.grading_mode import is_grading
 from dslab.programs.build import Built
 from dslab.programs.support import NEEDS_WSL
@@ -27,7 +29,7 @@ STUB = "NotImplementedError: write your answer here"
 Finding = tuple[str, str, float]                           # what has happened, the question, and when, in ms
 
 
-def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: int = 20) -> str:
+def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: int = 20) -> CheckOutcome:
     """Checks your program by running each trial until one fails.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -45,7 +47,7 @@ def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: 
         CheckFailed: a run goes wrong. During grading, a missing answer fails too.
     """
     if os.name != "posix" and not is_grading():
-        return folded(f"{name}: not checked, because {NEEDS_WSL}.")
+        return undecided(name, f"not checked, because {NEEDS_WSL}.")
     why = None if is_grading() else programs.why_not_virtual()
     tried = [trial for trial in trials if not why or trial.case.until <= LONGEST_REAL_MS]
     try:
@@ -56,12 +58,12 @@ def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: 
     except NotImplementedError:
         return not_answered(name, minutes)
     if why:
-        return folded(f"{name}: no mistakes found in {len(tried)} of {count(len(trials), 'run')}, but this is not a "
+        return undecided(name, f"no mistakes found in {len(tried)} of {count(len(trials), 'run')}, but this is not a "
                       "final verdict.",
                       f"Marks are based on runs in virtual time, but these runs used real time: {why.rstrip('.')}.")
     quiet = (" Every server received every value, and then they all stopped sending."
              * (trials[0].workload == "broadcast"))
-    return folded(f"{name}: right. In {count(len(trials), 'run')}, each request received a correct reply in "
+    return right_answer(name, f"In {count(len(trials), 'run')}, each request received a correct reply in "
                   f"time.{quiet}")
 
 

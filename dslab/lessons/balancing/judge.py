@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import folded, wrong_answer
+from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.outcome import right_answer
 from dslab.check.exercises.stubs import not_checked_here
 from dslab.services import confined
 from dslab.services.balancer.balancers import uses_haproxy
@@ -81,7 +82,7 @@ def judge_balancer(name: str, configuration: str, fault: str, server: str, *, mi
     warn_of_newer_lines(configuration)
     if failure:
         raise failure.failed(name, "Your balancer")
-    show_outcome(name, folded(f"{name}: right. {_RIGHT[fault]}"))
+    show_outcome(name, right_answer(name, _RIGHT[fault]))
 
 
 def plan_for(configuration: str, case: Case) -> Plan:

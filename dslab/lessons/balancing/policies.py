@@ -6,10 +6,14 @@ from collections.abc import Callable, Iterable
 from typing import Any, Protocol
 
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Condition, Raised, Situation, call_answer, wrong_call
-from dslab.check.exercises.feedback import CheckFailed, WrongAnswerError, folded, wrong_answer
+from dslab.check.exercises.calling import Raised, call_answer
+from dslab.check.exercises.feedback import CheckFailed, WrongAnswerError, wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.printed import held_back
+from dslab.check.exercises.situations import Situation
+from dslab.check.exercises.wrong_calls import wrong_call
 from dslab.sim import DeterminismError
+from dslab.sim.feedback import Condition
 
 
 class Trial(Protocol):
@@ -39,7 +43,7 @@ class _BadCallError(Exception):
 
 
 def judge_policy(name: str, answer: Callable[..., Any], trials: Iterable[Trial], *, right: str = "",
-                 minutes: int = 10) -> str:
+                 minutes: int = 10) -> CheckOutcome:
     """Checks that a simulated system performs well enough when it uses your function as its policy.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -79,7 +83,7 @@ def judge_policy(name: str, answer: Callable[..., Any], trials: Iterable[Trial],
                 raise _bad_call(name, answer, trial, arguments, found) from None
             if finding:
                 raise WrongAnswerError(trial.story, *finding).failed(name, "Your function")
-    return folded(f"{name}: right. {right or 'Your function did well in every run.'}")
+    return right_answer(name, right or "Your function did well in every run.")
 
 
 def _bad_call(name: str, answer: Callable[..., Any], trial: Trial, arguments: tuple[Any, ...],

@@ -11,7 +11,8 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from dslab.check.exercises.answers import verify
-from dslab.check.exercises.calls import Situation
+from dslab.check.exercises.outcome import CheckOutcome
+from dslab.check.exercises.situations import Situation
 from dslab.check.invariants import check_trace
 from dslab.check.random_search.result import SearchResult
 from dslab.sim import Node, System, World, simulate
@@ -109,7 +110,7 @@ class Hunt:
         """Check that your class preserves the course's property and still reaches the goal."""
         reporting(self._verify_repair)(name, answer, minutes)
 
-    def _verify_repair(self, name: str, answer: type[Node], minutes: int) -> str:
+    def _verify_repair(self, name: str, answer: type[Node], minutes: int) -> CheckOutcome:
         def system_with(server: type[Node], nodes: int, clients: int) -> System:
             return self.build(server, on_history(self.incident)).recovering(self.incident.GOAL)
 

@@ -7,11 +7,14 @@ from functools import partial
 from typing import Any, Protocol
 
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Condition, Situation, judged_result, try_calls
+from dslab.check.exercises.calls import judged_result, try_calls
 from dslab.check.exercises.feedback import CheckFailed, wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome
 from dslab.check.exercises.printed import held_back
 from dslab.check.exercises.runs import Exercise, judge_runs
+from dslab.check.exercises.situations import Situation
 from dslab.sim import Node
+from dslab.sim.feedback import Condition
 
 WRONG_FORM = [(Condition(lambda result: result is not None), "Which of the expected results do you mean here?")]
 REMEMBERS = [(Condition(lambda result: True), "Servers do not share memory. Does your function use anything other than "
@@ -27,7 +30,7 @@ class Decisions(Exercise, Protocol):
 
 
 def judge_decisions(name: str, answer: Any, exercise: Decisions, *, seeds: Iterable[int] = (),
-                    minutes: int = 10) -> str:
+                    minutes: int = 10) -> CheckOutcome:
     """Checks your function by running servers that use it, and judging the replies that their clients receive.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.

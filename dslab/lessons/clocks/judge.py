@@ -12,16 +12,18 @@ from numbers import Real
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.calls import Condition, Situation, judged_result
-from dslab.check.exercises.feedback import folded
+from dslab.check.exercises.calls import judged_result
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.printed import Printed, held_back
+from dslab.check.exercises.situations import Situation
 from dslab.sim import Trace
+from dslab.sim.feedback import Condition
 
 LARGEST = 2**53  # a lab can't show a larger number exactly
 
 
 def judge_numbers(name: str, writing: Callable[[int], int], receiving: Callable[[int, int], int],
-                  chats: Iterable[Trace], *, minutes: int = 10) -> str:
+                  chats: Iterable[Trace], *, minutes: int = 10) -> CheckOutcome:
     """Checks that your two clock rules produce timestamps that respect the happened-before relation.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -47,7 +49,7 @@ def judge_numbers(name: str, writing: Callable[[int], int], receiving: Callable[
             _number_small_clocks(name, writing, receiving, printed)
         except NotImplementedError:
             return not_answered(name, minutes)
-    return folded(f"{name}: right. Every event has a higher timestamp than all the events that happened before it, so "
+    return right_answer(name, "Every event has a higher timestamp than all the events that happened before it, so "
                   "no answer can appear above its question.")
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from dslab.check.exercises.calls import Raised, call_answer
+from dslab.check.exercises.calling import Raised, call_answer
 from dslab.check.exercises.printed import captured
 from dslab.lessons.detectors.chart import checked_rule
 from dslab.protocols.failover.heartbeats import FIXED, Recording, Rule, Score, replay, score

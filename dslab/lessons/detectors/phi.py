@@ -9,7 +9,10 @@ from random import Random
 from statistics import NormalDist, fmean, pstdev, stdev
 from typing import Any
 
-from dslab.check.exercises.calls import Condition, Situation, judge_calls
+from dslab.check.exercises.calls import judge_calls
+from dslab.check.exercises.outcome import CheckOutcome
+from dslab.check.exercises.situations import Situation
+from dslab.sim.feedback import Condition
 
 WINDOW, LOWEST_SD = 100, 5      # as the exercise states them
 RIGHT = "Your timeout adapts to the latest gaps and grows with the threshold."
@@ -59,7 +62,7 @@ def _random(seed: int) -> Situation:
     return _situation("The heartbeat pattern has changed once.", gaps, random.randint(2, 24) / 2)
 
 
-def judge_phi(name: str, answer: Callable[..., Any], *, seeds: Iterable[int] = (), minutes: int = 15) -> str:
+def judge_phi(name: str, answer: Callable[..., Any], *, seeds: Iterable[int] = (), minutes: int = 15) -> CheckOutcome:
     """Checks your function, which returns how many ms a phi accrual detector waits before it suspects a server.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.

@@ -9,11 +9,15 @@ from types import ModuleType
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Condition, Situation, call_again, judged_result, try_calls
-from dslab.check.exercises.feedback import folded, wrong_answer
+from dslab.check.exercises.calls import judged_result, try_calls
+from dslab.check.exercises.feedback import wrong_answer
 from dslab.check.exercises.generated import try_generated
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.printed import Printed, held_back
+from dslab.check.exercises.situations import Situation
+from dslab.check.exercises.wrong_calls import call_again
 from dslab.protocols.failover.heartbeats import LEARNING, MEMORY
+from dslab.sim.feedback import Condition
 from dslab.sim.system import A_DAY
 
 A_TIME = Condition(lambda ms: not isinstance(ms, bool) and isinstance(ms, Real) and ms < A_DAY and not ms < -A_DAY,
@@ -26,7 +30,7 @@ QUESTIONS = (
 
 
 def judge_timeouts(name: str, answer: Callable[[list[int]], float], steps: ModuleType, *,
-                   seeds: Iterable[int | None] = (None,), minutes: int = 15) -> str:
+                   seeds: Iterable[int | None] = (None,), minutes: int = 15) -> CheckOutcome:
     """Checks the timeout that your failure detector chooses after each heartbeat of several recordings.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -59,7 +63,7 @@ def judge_timeouts(name: str, answer: Callable[[list[int]], float], steps: Modul
     if None in seeds:  # a check with other seeds is hidden, and forgives a rule that barely misses
         for specification in getattr(steps, "specifications", list)():
             try_generated(name, answer, specification, seed=0)
-    return folded(f"{name}: right. {steps.RIGHT}")
+    return right_answer(name, steps.RIGHT)
 
 
 def _follow(name: str, answer: Callable[..., Any], steps: ModuleType, seed: int | None, printed: Printed) -> None:

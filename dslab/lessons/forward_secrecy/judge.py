@@ -7,7 +7,8 @@ from typing import Any
 
 from dslab.check.exercises.advice import point_at_setting
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import WrongAnswerError, folded, wrong_answer
+from dslab.check.exercises.feedback import WrongAnswerError, wrong_answer
+from dslab.check.exercises.outcome import right_answer
 from dslab.services.student.old_shop import OLD_VERSIONS
 from dslab.sim.feedback import Verbatim
 from dslab.widgets.checks.hints import pointing
@@ -48,7 +49,7 @@ def judge_tls_settings(name: str, configure: Callable[..., Any], *, one_by_one: 
             failed.pointer = point_at_setting(name, configure, setting, "This line makes the setting in question.",
                                               f"Your function does not use `{setting}`, so the old setting remains.")
         raise failed
-    show_outcome(name, folded(f"{name}: right. Your server rejected SSL 3, TLS 1.0 and TLS 1.1. Customers paid with "
+    show_outcome(name, right_answer(name, "Your server rejected SSL 3, TLS 1.0 and TLS 1.1. Customers paid with "
                               "TLS 1.2 and TLS 1.3, and the stolen key could not decrypt either recording."))
 
 

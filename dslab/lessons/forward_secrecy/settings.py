@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import Any, NamedTuple
 
-from dslab.check.exercises.feedback import folded
+from dslab.check.exercises.report import folded
 from dslab.check.grading_mode import is_grading
 from dslab.services.student.launch import LaunchError, Server, launch
 from dslab.services.student.old_shop import OLD_VERSIONS, host

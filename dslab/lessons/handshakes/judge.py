@@ -7,14 +7,16 @@ from typing import Any
 
 from dslab.check.attacker.search import NAMES, Found, Protocol
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import CheckFailed, folded, without_place, wrong_answer
+from dslab.check.exercises.error_text import without_place
+from dslab.check.exercises.feedback import CheckFailed, wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.printed import held_back
 from dslab.sim import BudgetError, DslabError
 from dslab.sim.symbolic import subterms
 
 
 def judge_handshake(name: str, answer: Any, *, names: Sequence[str] = NAMES, callers: Sequence[str] = ("Alice",),
-                    answerers: Sequence[str] = ("Alice", "Bob"), minutes: int = 20) -> str:
+                    answerers: Sequence[str] = ("Alice", "Bob"), minutes: int = 20) -> CheckOutcome:
     """Checks that honest handshakes complete, and that the search finds no attack.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -41,7 +43,7 @@ def judge_handshake(name: str, answer: Any, *, names: Sequence[str] = NAMES, cal
     if found:
         who = f"Here the attacker is {found.names[-1]}. " if found.attacked and found.names != NAMES else ""
         raise wrong_answer(name, who + found.summary, *found.lines(), question=_question(found))
-    return folded(f"{name}: right. Honest handshakes complete, and there is no attack within the bounds of the search.")
+    return right_answer(name, "Honest handshakes complete, and there is no attack within the bounds of the search.")
 
 
 def _searches(answer: Any, names: Sequence[str], callers: Sequence[str], answerers: Sequence[str]) -> Iterator[Found]:

@@ -16,6 +16,7 @@ from dslab.check.consistency.objects import ILLEGAL, MODELS
 from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import CheckFailed, stopped_answer, wrong_answer
 from dslab.check.exercises.generated import try_generated
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.shrink import without_single_items
 from dslab.sim.feedback import Condition
 from dslab.sim.specification import Specification
@@ -156,7 +157,7 @@ def _choice_harm(operation: Plain, remaining: list[Plain], found: object) -> str
 _CHOICES = Specification(_draw_choice, _right_choice, draws=100, harm=_choice_harm)
 
 
-def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int = 10) -> str:
+def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int = 10) -> CheckOutcome:
     """Checks that your rule for which operation may come next produces a correct linearizability checker.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -179,12 +180,12 @@ def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int =
 
     seeds = list(seeds)
     said = _judged(name, fails, lambda history: _misjudged(name, history, search(history, answer)), seeds, minutes)
-    if said.startswith(f"{name}: right"):
+    if said.is_right:
         try_generated(name, answer, _CHOICES, seeds)
     return said
 
 
-def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes: int = 10) -> str:
+def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes: int = 10) -> CheckOutcome:
     """Checks that your shortcut keeps the linearizability checker correct, and saves it enough search steps.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -214,7 +215,7 @@ def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes
 
     seeds = list(seeds)
     said = _judged(name, wrong, wrong_order, seeds, minutes)
-    return _judged(name, slow, too_slow, seeds, minutes) if said.startswith(f"{name}: right") else said
+    return _judged(name, slow, too_slow, seeds, minutes) if said.is_right else said
 
 
 def _reads_only(operation: Plain, before: object, after: object) -> bool:
@@ -222,7 +223,7 @@ def _reads_only(operation: Plain, before: object, after: object) -> bool:
 
 
 def _judged(name: str, fails: Callable[[list[Operation]], bool], failure: Callable[[list[Operation]], CheckFailed],
-            seeds: Iterable[int], minutes: int) -> str:
+            seeds: Iterable[int], minutes: int) -> CheckOutcome:
     tried, watch = 0, SimpleNamespace(handling=None)
     try:
         with watched(watch):
@@ -240,7 +241,8 @@ def _judged(name: str, fails: Callable[[list[Operation]], bool], failure: Callab
         raise
     except (Exception, SystemExit, HandlerTimeout) as error:
         raise stopped_answer(name, error) from None
-    return f"{name}: right. We tested your function on {tried} histories, and the checker judged each one correctly."
+    summary = f"We tested your function on {tried} histories, and the checker judged each one correctly."
+    return right_answer(name, summary, wrap=False)
 
 
 def _misjudged(name: str, history: list[Operation], found: Found) -> CheckFailed:

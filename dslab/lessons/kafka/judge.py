@@ -7,7 +7,8 @@ from contextlib import closing
 from types import ModuleType
 from typing import Any
 
-from dslab.check.exercises.feedback import folded, wrong_answer
+from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.outcome import right_answer
 from dslab.check.exercises.stubs import not_answered, not_checked_here
 from dslab.check.grading_mode import is_grading
 from dslab.lessons.clusters.wrong import ANY_SLIP, WrongError, reject
@@ -100,7 +101,7 @@ def _judge(name: str, function: Callable[..., Any], exercise: ModuleType, trials
                                                       "full check is run when your notebook is graded."))
             return
         done.append(outcome)
-    show_outcome(name, folded(f"{name}: right. {' '.join(done)}"))
+    show_outcome(name, right_answer(name, " ".join(done)))
 
 
 def _outcome(name: str, function: Callable[..., Any], exercise: ModuleType, script: Callable[[Trial], str],

@@ -9,11 +9,14 @@ from typing import Any
 
 from dslab.check.exercises.advice import with_advice
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.calls import Condition, Situation, judged_result
-from dslab.check.exercises.feedback import folded, wrong_answer
+from dslab.check.exercises.calls import judged_result
+from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.printed import held_back
 from dslab.check.exercises.repeats import repeatable
+from dslab.check.exercises.situations import Situation
 from dslab.sim import DslabError
+from dslab.sim.feedback import Condition
 from dslab.widgets.checks.report import reporting
 
 Event = dict[str, Any]
@@ -56,7 +59,7 @@ def _with_awkward_values(day: list[Event]) -> list[Event]:
 
 @reporting
 @repeatable
-def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int = 0, minutes: int = 10) -> str:
+def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int = 0, minutes: int = 10) -> CheckOutcome:
     """Checks the Kafka keys that `key_of(event)` returns for a day of shop events, and shows the verdict.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -87,7 +90,7 @@ def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int 
     if len({key for _, key in keyed}) == 1:  # a constant keeps every order without looking at any event
         rules = ("spread",)
     said = [_spread(name, keyed) if rule == "spread" else _together(name, keyed, rule) for rule in rules or RULES]
-    verdict = folded(f"{name}: right. {' '.join(said)}")
+    verdict = right_answer(name, " ".join(said))
     if "customer" in (rules or RULES):
         verdict = with_advice(verdict, lambda: _expect_no_hash(name, key_of))
     return verdict

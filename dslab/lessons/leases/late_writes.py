@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import product
 from typing import Any
 
-from dslab.check.exercises.feedback import without_place
+from dslab.check.exercises.error_text import without_place
 from dslab.check.exercises.printed import captured
 from dslab.check.explorer.exploration import EXHAUSTED, Exploration
 from dslab.check.explorer.explore import explore

@@ -12,7 +12,9 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import CheckFailed, folded, student_line, wrong_answer
+from dslab.check.exercises.error_text import student_line
+from dslab.check.exercises.feedback import CheckFailed, wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.printed import held_back
 from dslab.check.exercises.retry import Attempt, Retry, can_be_shown
 from dslab.sim import DslabError, Node, System, Trace, World, simulate
@@ -31,7 +33,7 @@ class Fault(NamedTuple):
 
 
 def judge_tree(name: str, answer: Any, cluster: Callable[..., System], cases: Iterable[tuple[str, Any, Any]], *,
-               latency: Any = 10, minutes: int = 20) -> str:
+               latency: Any = 10, minutes: int = 20) -> CheckOutcome:
     """Checks that your servers build a spanning tree in several networks, with the first server as the root.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -59,7 +61,7 @@ def judge_tree(name: str, answer: Any, cluster: Callable[..., System], cases: It
                 return not_answered(name, minutes)
             if attempt.failure:
                 raise attempt.failure
-    return folded(f"{name}: right. Your servers built a spanning tree in every network, and the root waited until it "
+    return right_answer(name, "Your servers built a spanning tree in every network, and the root waited until it "
                   "was complete.")
 
 

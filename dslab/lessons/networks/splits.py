@@ -8,18 +8,12 @@ from itertools import combinations
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.calls import (
-    Raised,
-    Situation,
-    _answer_line,
-    _question,
-    call_again,
-    call_answer,
-    outcome_of,
-    where,
-)
-from dslab.check.exercises.feedback import folded, wrong_answer
+from dslab.check.exercises.calling import Raised, call_answer
+from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.printed import held_back
+from dslab.check.exercises.situations import Situation
+from dslab.check.exercises.wrong_calls import answer_line_of, call_again, outcome_of, question_about, where
 from dslab.sim import System, simulate
 from dslab.sim.case import Case, at
 from dslab.sim.topology import Topology, components, read_graph, without
@@ -28,7 +22,7 @@ Machines = Mapping[str, Sequence[str]]
 
 
 def judge_split(name: str, answer: Any, cluster: Callable[..., System], cases: Iterable[tuple[str, Any, Machines]], *,
-                minutes: int = 20) -> str:
+                minutes: int = 20) -> CheckOutcome:
     """Checks that your function finds a smallest set of machines whose failure disconnects the remaining servers.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -60,14 +54,14 @@ def judge_split(name: str, answer: Any, cluster: Callable[..., System], cases: I
                 return not_answered(name, minutes)
             trial = _Trial(name, topology, machines, cluster)
             if fault := trial.wrong_form(found) or trial.wrong_effect(found):
-                line = _answer_line(found.error) if isinstance(found, Raised) else None
+                line = answer_line_of(found.error) if isinstance(found, Raised) else None
                 raise wrong_answer(name, story, ("Links", links), ("Machines", str(machines)),
                                    ("Your function", outcome_of(found)),
                                    *([f"  {fault[0]}"] if fault[0] else where(line)),
                                    question=fault[1], system=trial.system, case=trial.case, answer_line=line,
                                    observed=fault[0],
                                    call=partial(call_again, answer, (network, machines), found))
-    return folded(f"{name}: right. Your crashes stopped the wave wherever possible, and fewer crashes would not have "
+    return right_answer(name, "Your crashes stopped the wave wherever possible, and fewer crashes would not have "
                   "been enough.")
 
 
@@ -83,7 +77,7 @@ class _Trial:
         if isinstance(found, Raised):
             if "null graph" in outcome_of(found):
                 return "", "networkx was called on a graph with no servers. How did the graph become empty?"
-            return "", _question(Situation("", (), []), found)
+            return "", question_about(Situation("", (), []), found)
         if found is None:
             return None
         if not isinstance(found, list | tuple | set | frozenset):

@@ -9,7 +9,8 @@ from math import comb
 from numbers import Real
 from typing import Any
 
-from dslab.check.exercises.calls import Condition, Situation
+from dslab.check.exercises.situations import Situation
+from dslab.sim.feedback import Condition
 
 # For show_long_chain.
 TEN_SERVERS: dict[str, Any] = {

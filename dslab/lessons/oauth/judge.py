@@ -7,7 +7,8 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import CheckFailed, folded, wrong_answer
+from dslab.check.exercises.feedback import CheckFailed, wrong_answer
+from dslab.check.exercises.outcome import right_answer
 from dslab.check.grading_mode import is_grading
 from dslab.services.oauth.first_shop import first_shop
 from dslab.services.oauth.inspected_shop import InspectedShop
@@ -95,7 +96,7 @@ def _judge(name: str, build: Function, answers: Sequence[Function], play: Callab
     if hosted.log.printed and not is_grading():
         print(printed(hosted.log))
     if isinstance(outcome, str):
-        show_outcome(name, folded(f"{name}: right. {outcome}"))
+        show_outcome(name, right_answer(name, outcome))
     elif isinstance(outcome, AnswerRaisedError) and outcome.log.error == "NotImplementedError":
         show_outcome(name, not_answered(name, minutes, what=f"The function `{outcome.log.function}`"))
     else:

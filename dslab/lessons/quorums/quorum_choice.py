@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import product
 
-from dslab.check.exercises.calls import Situation
+from dslab.check.exercises.situations import Situation
 from dslab.experiments import pbs
 
 Table = dict[tuple[int, int], tuple[float, float]]

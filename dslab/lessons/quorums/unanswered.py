@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from random import Random
 
-from dslab.check.exercises.calls import Situation
+from dslab.check.exercises.situations import Situation
 from dslab.protocols import quorum
 from dslab.protocols.quorum.workshop_cases import CRASH_IN_A_WRITE
 from dslab.sim import Trace, simulate

@@ -9,9 +9,10 @@ from random import Random
 from statistics import fmean
 from typing import Any, NamedTuple
 
-from dslab.check.exercises.calls import Condition, Situation
+from dslab.check.exercises.situations import Situation
 from dslab.protocols import raft
 from dslab.sim import Simulation
+from dslab.sim.feedback import Condition
 from dslab.sim.specification import Specification
 from dslab.sim.system import A_DAY
 

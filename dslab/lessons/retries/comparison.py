@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from dslab.check.exercises.calls import Raised, call_answer
+from dslab.check.exercises.calling import Raised, call_answer
 from dslab.check.exercises.printed import captured
 from dslab.protocols.retries import steps
 from dslab.protocols.retries.steps import Cost

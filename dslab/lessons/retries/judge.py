@@ -12,9 +12,12 @@ from typing import Any, Protocol
 
 from dslab.check.exercises.advice import with_advice
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Condition, Situation, judged_result
-from dslab.check.exercises.feedback import folded, wrong_answer
+from dslab.check.exercises.calls import judged_result
+from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.printed import held_back
+from dslab.check.exercises.situations import Situation
+from dslab.sim.feedback import Condition
 
 ASKED_AGAIN = 5  # clients, to see whether the function repeats itself
 GROWTH = 1.25  # of the mean wait, from which on it counts as backoff and not as chance
@@ -39,7 +42,8 @@ class Exercise(Protocol):
     def cost_in_words(self, waits: tuple[Any, ...]) -> str: ...
 
 
-def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> str:
+def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (),
+                  minutes: int = 10) -> CheckOutcome:
     """Checks your retry policy by simulating clients that use it, and stops at the first run that fails.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -88,7 +92,7 @@ def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable
     for seed in [None, *seeds]:
         if wrong := exercise.judge(waits, seed):
             raise wrong_answer(name, *wrong, call=lambda: drawn(1))
-    verdict = folded(f"{name}: right. {exercise.RIGHT} {exercise.cost_in_words(waits)}")
+    verdict = right_answer(name, f"{exercise.RIGHT} {exercise.cost_in_words(waits)}")
     return with_advice(verdict, lambda: _expect_growth(name, waits))
 
 

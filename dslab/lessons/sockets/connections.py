@@ -12,8 +12,9 @@ from contextlib import contextmanager
 from itertools import accumulate, pairwise
 from typing import Any
 
-from dslab.check.exercises.calls import Raised, call_answer, outcome_of
+from dslab.check.exercises.calling import Raised, call_answer
 from dslab.check.exercises.printed import held_back
+from dslab.check.exercises.wrong_calls import outcome_of
 from dslab.sim import DslabError
 from dslab.view.words import UNANSWERED
 from dslab.widgets.note import show_note

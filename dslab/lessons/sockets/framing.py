@@ -13,9 +13,12 @@ from random import Random
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Raised, Situation, call_answer, error_name, wrong_call
+from dslab.check.exercises.calling import Raised, call_answer, error_name
 from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.printed import held_back
+from dslab.check.exercises.situations import Situation
+from dslab.check.exercises.wrong_calls import wrong_call
 
 Framing = Callable[[bytes, bytes], Any]
 Framed = tuple[list[bytes], bytes]  # the complete messages, and the bytes to keep
@@ -28,7 +31,7 @@ AWKWARD = ((b"", b" a \n"), (b"", b"a\n b"), (b"a", b" "), (b"", b"\t\n"), (b"",
 WORDS = ("add", "get", "c1", "100", "7", "Zoë", "東京")
 
 
-def judge_framing(name: str, answer: Framing, *, seeds: Iterable[int] = (), minutes: int = 10) -> str:
+def judge_framing(name: str, answer: Framing, *, seeds: Iterable[int] = (), minutes: int = 10) -> CheckOutcome:
     """Checks that your function finds the messages of a stream, wherever a read begins and ends.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -56,7 +59,7 @@ def judge_framing(name: str, answer: Framing, *, seeds: Iterable[int] = (), minu
         _try_reads(name, answer, chain(FIRST, *map(every_call, STREAMS), small, AWKWARD, map(random_call, seeds)))
     except NotImplementedError as error:
         return not_answered(name, minutes, stub_used(error, answer))
-    return f"{name}: right. Your function found the same messages no matter how the bytes arrived."
+    return right_answer(name, "Your function found the same messages no matter how the bytes arrived.", wrap=False)
 
 
 def _try_reads(name: str, answer: Framing, reads: Iterable[tuple[bytes, bytes]]) -> None:

@@ -8,8 +8,9 @@ from typing import Any
 
 import traitlets
 
-from dslab.check.exercises.calls import Raised, call_answer, outcome_of
+from dslab.check.exercises.calling import Raised, call_answer
 from dslab.check.exercises.printed import captured
+from dslab.check.exercises.wrong_calls import outcome_of
 from dslab.lessons.sockets.framing import Framing, framed
 from dslab.lessons.sockets.stream_data import Chart, Step, stream_chart, stream_words
 from dslab.lessons.sockets.stream_picture import stream_picture

@@ -8,7 +8,8 @@ from typing import Any
 
 from dslab.check.exercises.advice import point_at_setting
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import CheckFailed, WrongAnswerError, folded, wrong_answer
+from dslab.check.exercises.feedback import CheckFailed, WrongAnswerError, wrong_answer
+from dslab.check.exercises.outcome import right_answer
 from dslab.check.grading_mode import is_grading
 from dslab.services.student.launch import LaunchError
 from dslab.services.student.process import Log
@@ -73,7 +74,7 @@ def judge_client(name: str, client: Callable[..., Any], *, seed: int = 0, minute
             if visit.end.received and (setting := _SWITCHES.get(visit.server)) and not raised.error:
                 failed.pointer = point_at_setting(name, client, setting, "This line decides what your client checks.")
             raise failed
-    show_outcome(name, folded(f"{name}: right. {_RIGHT}"))
+    show_outcome(name, right_answer(name, _RIGHT))
 
 
 def _visits(dice: random.Random) -> list[Visit]:

@@ -7,8 +7,10 @@ from functools import partial
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Raised, call_again, call_answer, outcome_of
+from dslab.check.exercises.calling import Raised, call_answer
 from dslab.check.exercises.feedback import WrongAnswerError
+from dslab.check.exercises.outcome import right_answer
+from dslab.check.exercises.wrong_calls import call_again, outcome_of
 from dslab.services import tokens
 from dslab.services.tokens.keys import Key
 from dslab.view.words import UNANSWERED
@@ -129,8 +131,8 @@ def judge(name: str, forge: Callable[..., Any], *, users: Iterable[str] = ("Eve"
                 raise WrongAnswerError(f"{user} has a genuine token and forges one for bank {bank}.",
                                        "a token that opens admin's account", *fault).failed(
                     name, "Your function", call=partial(call_again, forge, (bank, token, public_key), made))
-    show_outcome(name, f"{name}: right. All four banks accepted you as admin, even though you do not have the login "
-                       "server's key.")
+    summary = "All four banks accepted you as admin, even though you do not have the login server's key."
+    show_outcome(name, right_answer(name, summary, wrap=False))
 
 
 def _fault(bank: str, made: Any, public_key: Key) -> tuple[str, str] | None:

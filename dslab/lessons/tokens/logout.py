@@ -7,7 +7,10 @@ from dataclasses import replace
 from random import Random
 from typing import Any
 
-from dslab.check.exercises.calls import Condition, Raised, Situation, call_answer, outcome_of
+from dslab.check.exercises.calling import Raised, call_answer
+from dslab.check.exercises.situations import Situation
+from dslab.check.exercises.wrong_calls import outcome_of
+from dslab.sim.feedback import Condition
 from dslab.sim.specification import Specification
 from dslab.view.words import UNANSWERED
 from dslab.widgets.charts.chart import Chart

@@ -10,9 +10,11 @@ from itertools import product
 from typing import Any, NamedTuple
 
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Raised, call_answer, outcome_of
+from dslab.check.exercises.calling import Raised, call_answer
 from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
 from dslab.check.exercises.repeats import repeatable
+from dslab.check.exercises.wrong_calls import outcome_of
 from dslab.services import tokens
 from dslab.sim import DslabError
 from dslab.view.words import UNANSWERED
@@ -100,7 +102,7 @@ def table(plan: Plan, *, cache: int = 5, lifetime: int = 10) -> str:
 
 @reporting
 @repeatable
-def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, minutes: int = 15) -> str:
+def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, minutes: int = 15) -> CheckOutcome:
     """Checks that your key rotation retires the old key without rejecting any user, and shows the verdict.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -124,7 +126,7 @@ def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, mi
             raise wrong_answer(name, f"`cache` is {cache}, and `lifetime` is {lifetime}.", f"  {fault[0]}",
                                observed=fault[0],
                                question=fault[1])
-    return f"{name}: right. The old key was retired in time, and no user was rejected."
+    return right_answer(name, "The old key was retired in time, and no user was rejected.", wrap=False)
 
 
 def _fault(minutes: dict[int, Minute], cache: int, lifetime: int) -> tuple[str, str] | None:

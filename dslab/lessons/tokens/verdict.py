@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from dslab.check.exercises.calls import Raised, call_answer, outcome_of
+from dslab.check.exercises.calling import Raised, call_answer
+from dslab.check.exercises.wrong_calls import outcome_of
 from dslab.lessons.tokens.figure import Check
 from dslab.services.tokens import TokenRefused, read
 from dslab.view.charts.drawing import Caption, Chip

@@ -7,8 +7,9 @@ from itertools import permutations
 from random import Random
 from typing import Any
 
-from dslab.check.exercises.calls import Condition, Situation
+from dslab.check.exercises.situations import Situation
 from dslab.services import tokens
+from dslab.sim.feedback import Condition
 
 from .bank import MINUTE, NOW, log_in
 

@@ -10,7 +10,9 @@ from typing import Any, NamedTuple
 
 from dslab import programs, widgets
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import CheckFailed, folded, schedule_lines, without_place, wrong_answer
+from dslab.check.exercises.error_text import without_place
+from dslab.check.exercises.feedback import CheckFailed, schedule_lines, wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer, undecided
 from dslab.check.exercises.own_work import own_work, refuse_imports
 from dslab.check.exercises.printed import Printed, captured, held_back
 from dslab.check.exercises.retry import Attempt, Retry
@@ -64,7 +66,7 @@ _KNOWN = _Known()
 
 
 @own_work
-def judge_step(name: str, store: Any, step: Step) -> str:
+def judge_step(name: str, store: Any, step: Step) -> CheckOutcome:
     """Checks your quorum store in the runs of one step of the assignment, and stops at the first failure.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
@@ -85,9 +87,9 @@ def judge_step(name: str, store: Any, step: Step) -> str:
     refuse_imports(name, store.source.files if is_program(store) else {})
     why = _why_real(store)
     if why and os.name != "posix":
-        return folded(f"{name}: not checked, because {NEEDS_WSL}. {AS_A_NODE}")
+        return undecided(name, f"not checked, because {NEEDS_WSL}. {AS_A_NODE}")
     if why and step.virtual:
-        return folded(f"{name}: not checked, because this step needs virtual time: {why}. {AS_A_NODE}")
+        return undecided(name, f"not checked, because this step needs virtual time: {why}. {AS_A_NODE}")
     try:
         if step.measure:
             _demand_correctness(name, store)
@@ -96,10 +98,10 @@ def judge_step(name: str, store: Any, step: Step) -> str:
     except NotImplementedError:
         return not_answered(name, MINUTES)
     if why:
-        return folded(f"{name}: no mistakes found, but this is not a final verdict.",
+        return undecided(name, "no mistakes found, but this is not a final verdict.",
                       f"Marks are based on runs in virtual time, but these runs used real time: {why}.")
     advice = _advice_on_torn_writes(store) if step is POWER and is_program(store) and not is_grading() else []
-    return folded(f"{name}: right. {said}", *advice)
+    return right_answer(name, said, *advice)
 
 
 def _advice_on_torn_writes(store: Any) -> list[str]:

@@ -13,7 +13,8 @@ from typing import Any
 from kazoo.exceptions import ZookeeperError
 
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import folded, wrong_answer
+from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.outcome import right_answer
 from dslab.check.grading_mode import is_grading
 from dslab.lessons.clusters.wrong import ANY_SLIP, WrongError, reject
 from dslab.services.confined import MachineError
@@ -119,7 +120,7 @@ def _judge(name: str, function: Callable[..., Any], chosen: list[scripts.Script]
             reject(name, trial.story or "The clients start.", outcome, _question(outcome), trial.stage.trace(), minutes)
             return
         done.append(outcome)
-    show_outcome(name, folded(f"{name}: right. {' '.join(done)}"))
+    show_outcome(name, right_answer(name, " ".join(done)))
 
 
 def _outcome(name: str, function: Callable[..., Any], script: scripts.Script, size: int,

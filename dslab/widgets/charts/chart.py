@@ -12,8 +12,9 @@ from typing import Any
 
 import traitlets
 
-from dslab.check.exercises.calls import Raised, outcome_of
+from dslab.check.exercises.calling import Raised
 from dslab.check.exercises.printed import captured, held_back
+from dslab.check.exercises.wrong_calls import outcome_of
 from dslab.sim import DslabError
 from dslab.sim.watchdog import HandlerTimeout, watched
 from dslab.view.charts.drawing import BACK_ROW, CLICK_TO_EDIT, USUAL, Caption, Drawing, still, valid_xml

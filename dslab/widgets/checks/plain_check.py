@@ -12,8 +12,10 @@ from IPython.core.getipython import get_ipython
 
 from dslab.check.emptiness import note_ending
 from dslab.check.exercises.attribute_advice import attribute_advice
-from dslab.check.exercises.feedback import CheckFailed, student_line, wrong_answer
+from dslab.check.exercises.error_text import student_line
+from dslab.check.exercises.feedback import CheckFailed, wrong_answer
 from dslab.check.exercises.last_value import NO_VERDICT, EndingKind, is_no_failure, kind_of
+from dslab.check.exercises.outcome import right_answer
 from dslab.check.exercises.search_results import failure_of
 from dslab.check.exercises.silence import with_silence
 from dslab.check.exercises.stubs import not_answered, not_checked_here, stub_digest
@@ -60,8 +62,8 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[Callab
     except NotImplementedError:
         outcomes = [not_answered(name, minutes)]
     # A judge in the same cell may have had no verdict, and then the cell has none.
-    undecided = [text for text in outcomes if not text.startswith(f"{name}: right")]
-    passed = outcomes[0] if outcomes else f"{name}: right. Every test in this check passed."
+    undecided = [outcome for outcome in outcomes if not outcome.is_right]
+    passed = outcomes[0] if outcomes else right_answer(name, "Every test in this check passed.", wrap=False)
     show_outcome(name, undecided[0] if undecided else with_silence(name, passed, replies))
 
 

@@ -19,6 +19,7 @@ from dslab.check.exercises import (
     threads,
 )
 from dslab.check.exercises.feedback import CheckFailed
+from dslab.check.exercises.outcome import CheckOutcome
 from dslab.check.exercises.repeats import repeatable
 from dslab.check.grading_mode import failed_run_file, is_grading
 from dslab.sim import DslabError
@@ -33,7 +34,7 @@ if TYPE_CHECKING:
 Arguments = ParamSpec("Arguments")
 
 
-def reporting(check: Callable[Arguments, str]) -> Callable[Arguments, None]:
+def reporting(check: Callable[Arguments, CheckOutcome]) -> Callable[Arguments, None]:
     """A check that shows its text in place of returning it; `help` shows the check's own arguments."""
 
     def report(*arguments: Arguments.args, **options: Arguments.kwargs) -> None:
@@ -41,11 +42,11 @@ def reporting(check: Callable[Arguments, str]) -> Callable[Arguments, None]:
         reloaded = refuse_failed_answer(name)
         present: Any = [reloaded.get(id(value), value) for value in arguments]
         try:
-            text = check(*present, **options)
+            outcome = check(*present, **options)
         except CheckFailed as failed:
             open_failure(failed, name, present[1] if len(present) > 1 else options.get("answer", options.get("store")))
             raise
-        show_outcome(name, text)
+        show_outcome(name, outcome)
 
     plain = [one.replace(annotation=one.empty) for one in inspect.signature(check).parameters.values()]
     report.__name__ = report.__qualname__ = check.__name__

@@ -416,7 +416,7 @@ class Workspace:
         """Returns a line for a failed check if a saved cell adds to the answer, even one that has not run; else ""."""
         lines = (changing_line(cell.code, name) for cell in _saved_cells(self.folder / Path(notebook.place).name)
                  if not cell.exercise for name in exercise.names)
-        return next((f"\n  Note: {does_not_count(line)}" for line in lines if line), "")
+        return next((f"  Note: {does_not_count(line)}" for line in lines if line), "")
 
     def hand_in_note(self, answer: Answer) -> str:
         """Returns which files the student must hand in; "" if the answer has none."""
