@@ -1,7 +1,7 @@
 """Rewords the package's messages where they are written, to show that no other code depends on their wording.
 
-An import hook spells every word of a message backwards. It leaves alone the phrases that code searches for, just as a
-maintainer would who does not know about them. A module that parses another's sentence therefore no longer finds it.
+In a copy of the package, every word of a message is spelled backwards. The phrases that code searches for stay, as they
+would if a maintainer did not know about them. A module that parses another's sentence therefore no longer finds it.
 
 A text counts as a message if it is an f-string with a word beside a space, or a plain string of three or more words.
 Shorter strings are taken for kinds and keys.
@@ -11,11 +11,12 @@ import ast
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
+import tempfile
 from fnmatch import fnmatch
 from importlib import import_module
-from importlib.machinery import PathFinder, SourceFileLoader
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -73,47 +74,43 @@ class _Garbler(ast.NodeTransformer):
         return node
 
 
-class _Loader(SourceFileLoader):
-    def get_code(self, fullname):
-        """Compile the source every time, so that no garbled bytecode is ever cached."""
-        tree = ast.parse(self.get_data(self.path), self.path)
-        return compile(_Garbler().visit(tree), self.path, "exec", dont_inherit=True)
+def _is_chosen(module, patterns):
+    is_wanted = any(fnmatch(module, pattern) for pattern in patterns)
+    is_spared = any(fnmatch(f"!{module}", pattern) for pattern in patterns)
+    return is_wanted and not is_spared
 
 
-class _Finder:
-    def __init__(self, patterns):
-        self._wanted = [pattern for pattern in patterns if not pattern.startswith("!")]
-        self._spared = [pattern.removeprefix("!") for pattern in patterns if pattern.startswith("!")]
-
-    def find_spec(self, name, path, target=None):
-        is_wanted = any(fnmatch(name, pattern) for pattern in self._wanted)
-        is_spared = any(fnmatch(name, pattern) for pattern in self._spared)
-        if not is_wanted or is_spared:
-            return None
-        spec = PathFinder.find_spec(name, path)
-        if spec and spec.origin:
-            spec.loader = _Loader(name, spec.origin)
-        return spec
-
-
-def in_new_process(function, folder, garbled=()):
-    """Return what a module's function returns, as JSON, in a process of its own that works in `folder`.
+def environment_with(folder, garbled=()):
+    """Return an environment in which Python finds a reworded copy of the package, which is made in `folder`.
 
     Args:
         garbled: the modules to reword, as patterns such as "dslab.view.*". One that begins with "!" is an exception.
     """
+    root = ROOT
+    if garbled:
+        root = Path(tempfile.mkdtemp(dir=folder))
+        shutil.copytree(ROOT / "dslab", root / "dslab")
+        (root / "notebooks").symlink_to(ROOT / "notebooks")
+        for path in (root / "dslab").rglob("*.py"):
+            module = ".".join(path.relative_to(root).with_suffix("").parts).removesuffix(".__init__")
+            if _is_chosen(module, garbled):
+                tree = _Garbler().visit(ast.parse(path.read_bytes()))
+                path.write_text(ast.unparse(tree), "utf-8")
+    return os.environ | {"PYTHONPATH": os.pathsep.join([str(root), str(ROOT)]), "PYTHONHASHSEED": "0"}
+
+
+def in_new_process(function, folder, garbled=()):
+    """Return what a module's function returns, as JSON, in a process of its own that works in `folder`."""
     result = Path(folder, "result.json")
-    command = [sys.executable, "-m", __name__, function.__module__, function.__name__, result, *garbled]
-    environment = os.environ | {"PYTHONPATH": str(ROOT), "PYTHONHASHSEED": "0"}
+    command = [sys.executable, "-m", __name__, function.__module__, function.__name__, result]
+    environment = environment_with(folder, garbled)
     done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, encoding="utf-8", check=False)
     assert done.returncode == 0, done.stderr
     return json.loads(result.read_bytes())
 
 
-def main(module, name, result, *garbled):
+def main(module, name, result):
     """Do the work of `in_new_process`."""
-    assert "dslab" not in sys.modules, "the hook comes too late"
-    sys.meta_path.insert(0, _Finder(garbled))
     function = getattr(import_module(module), name)
     Path(result).write_text(json.dumps(function()), "utf-8")
 
