@@ -73,7 +73,7 @@ def _unscaled_share(course: Course, work: str) -> float:
     """Return the work's per cent in [weights], or 0 if `Schedule`, which reads every section, may rescale it."""
     notebooks = {notebook_name(path) for path in course.sources}
     taught = {part.section for part in course.parts.values() if not part.elective}
-    covers = {table.keys["name"]: table.keys.get("covers") for table in course.settings.tables("section")}
+    covers = {table.values["name"]: table.values.get("covers") for table in course.settings.tables("section")}
     is_present = {"builds": True, "exercises": bool(taught), "project": "08-design-project" in notebooks}
     is_present["quiz"] = bool(quizzed_notebooks(course))
     for kind, exam, last_section in (("midterm", "09-midterm", "03"), ("final", "10-final", "99")):

@@ -9,7 +9,8 @@ from pathlib import Path
 
 from dslab.authoring.cells import BuildError
 from dslab.authoring.folders import LESSON, NOTEBOOKS, all_sources_in, is_workshop, notebook_name
-from dslab.authoring.settings import Settings, read_settings, suggestion
+from dslab.authoring.settings import Settings, read_settings
+from dslab.common.toml_tables import suggestion
 
 PART_NAME = re.compile(r"[a-z][a-z0-9]*(?:-[a-z0-9]+)*")
 _COURSE_KEYS = ("section", "workshops", "outcomes", "week", "weights", "minimum", "hours", "minutes", "build", "title",
@@ -62,10 +63,10 @@ class Course:
     def outcomes(self) -> dict[int, str]:
         """The learning outcomes, by their numbers."""
         table = self.settings.table("outcomes")
-        for key in table.keys:
+        for key in table.values:
             if not re.fullmatch(r"[1-9][0-9]?", key):
                 raise table.error(key, f'the outcome "{key}" has no number: write it as 8 = "explain …"')
-        return {int(key): table.get(key, str) for key in table.keys}
+        return {int(key): table.get(key, str) for key in table.values}
 
     def parts_of(self, source: Path) -> list[PartFolder]:
         """Return the folders that it lists for a section."""
@@ -86,7 +87,7 @@ class Course:
 
     def has_parts(self, source: Path) -> bool:
         """Tell whether weeks and exams know the parts of a section. They know none of 00, the project and the exams."""
-        return notebook_name(source) not in self.catalogue.keys and not self.section_in_the_way(source)
+        return notebook_name(source) not in self.catalogue.values and not self.section_in_the_way(source)
 
 
 def place_of(number: str) -> int:
@@ -106,7 +107,7 @@ def read_course(folder: Path = NOTEBOOKS, file: Path | None = None) -> Course:
     sources, all_parts = all_sources_in(folder), _part_folders(folder)
     if settings.path.is_file():
         listed, parts = _choose(settings, sources, all_parts)
-        known = {*catalogue.keys, *(part.section for part in all_parts.values())}
+        known = {*catalogue.values, *(part.section for part in all_parts.values())}
         unlisted = [path for path in sources
                     if path.is_file() and path not in listed and notebook_name(path) not in known]
     else:
@@ -139,7 +140,7 @@ def _choose(settings: Settings, sources: list[Path],
     listed: list[Path] = []
     parts: list[PartFolder] = []
     for table in settings.tables("section"):
-        table.allow(*_SECTION_KEYS)
+        table.allow_in_course(*_SECTION_KEYS)
         name = table.get("name", str, "")
         if name not in sections:
             raise table.error(name or "section", f'there is no section "{name}": {suggestion(name, sections)}')
@@ -147,7 +148,7 @@ def _choose(settings: Settings, sources: list[Path],
             raise table.error(name, f'the section "{name}" is listed twice: remove one')
         chosen = _choose_parts(table, sections[name], all_parts)
         parts += chosen
-        if chosen or "parts" not in table.keys:
+        if chosen or "parts" not in table.values:
             listed.append(sections[name])
     if not listed and not settings.names("workshops"):
         raise BuildError(settings.path, 1, "the course is empty: add a [[section]] with its `name` and `parts`")
@@ -157,7 +158,7 @@ def _choose(settings: Settings, sources: list[Path],
 def _choose_parts(table: Settings, source: Path, all_parts: dict[str, PartFolder]) -> list[PartFolder]:
     section = notebook_name(source)
     own = [name for name, part in all_parts.items() if part.section == section]
-    if source.is_dir() and "parts" not in table.keys:
+    if source.is_dir() and "parts" not in table.values:
         raise table.error(section, f'the section "{section}" has no `parts`: list some of {", ".join(own)}')
     for name in table.names("parts"):
         if not source.with_suffix("").is_dir():
@@ -189,7 +190,7 @@ def _part_folders(folder: Path) -> dict[str, PartFolder]:
         if part.name in parts:
             raise BuildError(lesson, 1, f'{parts[part.name].section} already has a part called "{part.name}": rename '
                                         "your folder")
-        if "number" in settings.keys and not re.fullmatch(rf"{section}\.(0|[1-9][0-9]?)", part.number):
+        if "number" in settings.values and not re.fullmatch(rf"{section}\.(0|[1-9][0-9]?)", part.number):
             raise settings.error("number", f'"{part.number}" is not a valid part number for section {section}: use one '
                                            f'such as "{section}.9", or remove the line to let the build assign a free '
                                            "one")

@@ -41,7 +41,7 @@ def mark_expected(cell: SourceCell, settings: Settings) -> SourceCell:
     """Add "expected" to the label of such a problem, and name the expected reading below the heading "Reading"."""
     if problem_number(cell) in (expected_problems(settings) or ()):
         return replace(cell, text=PROBLEM.sub(r"\g<0>, expected", cell.text, count=1))
-    if "reading" not in cell.tags or "expected_reading" not in settings.keys:
+    if "reading" not in cell.tags or "expected_reading" not in settings.values:
         return cell
     titles = [f"{title} (about {count(pages, 'page')})" for title, pages in expected_reading(settings).items()]
     note = f"**Expected:** {listed(titles)}. All other reading is optional." if titles else "This reading is optional."

@@ -34,9 +34,9 @@ _SHOWS_CONTENTS = re.compile(r"\bprogress\(\)|\bdslab\.exams\b|\bpractice\((?!.w
 
 def record_numbers(course: Course) -> list[str]:
     """Write the number of each new part into its part.toml, so that it stays; return a sentence for each."""
-    new = [part for part in course.parts.values() if "number" not in part.settings.keys]
+    new = [part for part in course.parts.values() if "number" not in part.settings.values]
     for part in new:
-        write_built(part.settings.path, f'number = "{part.number}"\n{part.settings.text}'.encode())
+        write_built(part.settings.path, f'number = "{part.number}"\n{part.settings.source}'.encode())
     return [f'{part.settings.path}: "{part.name}" has been assigned the number {part.number}' for part in new]
 
 

@@ -15,7 +15,7 @@ from dslab.sim.wording import listed
 
 def mark_warnings(course: Course) -> list[str]:
     """Return the sentences with which a build begins. Call it before the course's data files are renewed."""
-    if not course.settings.keys:
+    if not course.settings.values:
         return []
     schedule, before = Schedule(course), contents_in(course.folder)
     changes = _changes(before, schedule) if before else ()
@@ -79,7 +79,7 @@ def _omitted_work(schedule: Schedule) -> Iterator[BuildError]:
                 "is missing to `workshops`, or remove this [[build]]",
             )
     table, stated = schedule.course.settings.table("weights"), read_weights(schedule.course)
-    if lacking := [kind for kind in table.keys if stated[kind] and kind not in schedule.weights]:
+    if lacking := [kind for kind in table.values if stated[kind] and kind not in schedule.weights]:
         yield table.error(
             lacking[0],
             f"the course has no {' or '.join(lacking)}, so the weights are scaled "

@@ -11,11 +11,11 @@ from dslab.authoring.cells import short_name
 from dslab.authoring.course import PART_NAME
 from dslab.authoring.folders import LESSON, all_sources_in, is_workshop, notebook_name
 from dslab.authoring.parts import Part
-from dslab.authoring.settings import suggestion
 from dslab.common.decoding import decode
 from dslab.common.outputs import replace_file
 from dslab.common.public_list import COURSE_LIST
 from dslab.common.terminal import command_line
+from dslab.common.toml_tables import suggestion
 
 LONGEST_NAME = 40  # a cell's id begins with it, and has at most 64 characters
 _CELL_NAME = re.compile(r'(?m)^# %%.*?\bname="(.+?)"')
@@ -95,8 +95,8 @@ def _section_folder(folder: Path, name: str) -> Path:
                          "section")
     is_new = re.fullmatch(r"\d\d(-[a-z0-9]+)+", name) and not any(other[:2] == name[:2] for other in sections)
     if name not in sections and not is_new:
-        raise ValueError(f'there is no section "{name}": {suggestion(name, sections)}. To begin a new section, use a '
-                         "free number, as in 11-blockchains")
+        raise ValueError(f'there is no section "{name}", and a new one needs a free number, as in 11-blockchains: '
+                         f"{suggestion(name, sections)}")
     return folder / "source" / name.replace("-", "_")
 
 

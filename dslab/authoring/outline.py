@@ -35,19 +35,19 @@ def outline_of(folder: Path) -> str | None:
     sources = [read_source(path, course) for path in course.sources]
     cells = [cell for source in sources for cell in source.cells]
     shows_card = any("learned" in cell.keys or re.search(r"\bprogress\(", cell.text) for cell in cells)
-    return _json([_notebook(source, course) for source in sources]) if shows_card or course.settings.keys else None
+    return _json([_notebook(source, course) for source in sources]) if shows_card or course.settings.values else None
 
 
 def course_data_of(folder: Path) -> str | None:
     """Return the text of data/course.json; None without a course.toml. Raises BuildError as outline_of does."""
     course = read_course(folder)
-    if not course.settings.keys:
+    if not course.settings.values:
         return None
     sections = [notebook_name(path) for path in course.sources + course.omitted if path.name[0].isdigit()]
-    covers = {table.keys["name"]: table.names("covers", sections, "section")
-              for table in course.settings.tables("section") if "covers" in table.keys}
+    covers = {table.values["name"]: table.names("covers", sections, "section")
+              for table in course.settings.tables("section") if "covers" in table.values}
     kinds = {"title": str, "welcome": str, "first_answers": bool}
-    optional = {key: course.settings.get(key, kind) for key, kind in kinds.items() if key in course.settings.keys}
+    optional = {key: course.settings.get(key, kind) for key, kind in kinds.items() if key in course.settings.values}
     return _json({"made_from": choice_digest(folder), "outcomes": course.outcomes, "covers": covers,
                   "omitted": [notebook_place(path).as_posix() for path in course.omitted],
                   "schedule": schedule_of(course), **optional})
@@ -66,7 +66,7 @@ def notes_data(part: Part) -> dict[str, Any]:
     boxes = [{"code": box.keys.get("code", []), "text": box.text} for box in part.boxes]
     return {"boxes": boxes + [{"code": [], "text": box.text} for box in part.recalled],  # so Rules lists a box once
             "assumptions": part.assumptions, "without": part.without,
-            "switches": {label: switches.get(label, str) for label in switches.keys},
+            "switches": {label: switches.get(label, str) for label in switches.values},
             "proof": "\n".join(text for text in sections if CLAIM.search(text) or PROOF.search(text))}
 
 

@@ -25,7 +25,7 @@ def choices(part: Part) -> Settings:
         table = read_settings(part.folder / "part.toml").table("book")
     else:
         table = read_settings(part.slides.with_name("book.toml")).table(part.number)
-    for key, texts in table.keys.items():
+    for key, texts in table.values.items():
         if not isinstance(texts, list) or not all(isinstance(text, str) for text in texts):
             raise table.error(key, f'"{key}" is not a list of strings: write it as "{key}" = ["First words"]')
     return table
@@ -33,7 +33,7 @@ def choices(part: Part) -> Settings:
 
 def chosen_passages(part: Part) -> dict[str, list[str]]:
     """Return what [book] lists under each heading."""
-    return {heading: listed for heading, listed in choices(part).keys.items() if heading not in _SETTINGS}
+    return {heading: listed for heading, listed in choices(part).values.items() if heading not in _SETTINGS}
 
 
 def paragraphs(text: str) -> list[str]:
@@ -53,7 +53,7 @@ def _joined(texts: Iterable[str]) -> str:
 
 
 def _changes(part: Part) -> list[tuple[str, str]]:
-    return [change.partition(" → ")[::2] for change in choices(part).keys.get("reword", ())]
+    return [change.partition(" → ")[::2] for change in choices(part).values.get("reword", ())]
 
 
 def reworded(part: Part, texts: Iterable[str]) -> str:
@@ -95,7 +95,7 @@ def stale_quotations(part: Part) -> Iterator[str]:
     quoted = [words for words in quoted if not words.startswith((QUESTION, DRAWING, OUTPUT))]
     for text, listed, outcome in [
         (lesson, quoted, "cannot include it"),
-        (notes, book.keys.get("omit", ()), "cannot omit it"),
+        (notes, book.values.get("omit", ()), "cannot omit it"),
     ]:
         for words in listed:
             if not passage(text, words):

@@ -38,7 +38,7 @@ def review_data_of(folder: Path) -> str | None:
     Questions go by the names of their cells.
     """
     course = read_course(folder)
-    if not course.settings.keys:
+    if not course.settings.values:
         return None
     left_out = course.catalogue.names("not_reviewed")
     lessons: dict[str, dict[str, str]] = {}

@@ -70,7 +70,7 @@ class Schedule:
         self.course = course
         self.notebooks = [notebook_name(path) for path in course.sources]
         sections = [path for path in course.sources
-                    if not is_workshop(path) and notebook_name(path) not in course.catalogue.keys]
+                    if not is_workshop(path) and notebook_name(path) not in course.catalogue.values]
         self.sections = [read_source(path, course) for path in sections]
         self.parts = {part.number: part for source in self.sections if course.has_parts(source.path)
                       for part in parts_of(source)}
@@ -100,7 +100,7 @@ class Schedule:
     def covered_by(self, exam: str) -> list[Part]:
         """Return the required parts of the sections that an exam's notebook covers."""
         for table in self.course.settings.tables("section"):
-            if table.keys["name"] == exam and "covers" in table.keys:
+            if table.values["name"] == exam and "covers" in table.values:
                 return [part for part in self.required if notebook_name(part.path) in table.names("covers")]
         return [part for part in self.required if exam == FINAL or part.path.name[:2] in ("01", "02", "03")]
 
@@ -120,12 +120,12 @@ class Schedule:
 
     def _place_quiz(self, table: Settings) -> None:
         """Add the quiz, if the course has one. Unless `week` says otherwise, it follows the builds' last deadline."""
-        table.allow("week", "when")
+        table.allow_in_course("week", "when")
         if not self.quizzed:
             return
         last = len(self.weeks)
         week = table.get("week", int, min(self.quizzed_due() + 1, last))
-        if "week" in table.keys and not 1 <= week <= last:
+        if "week" in table.values and not 1 <= week <= last:
             raise table.error("week", f"the course has no week {week}: choose an existing week, or remove `week`")
         self.work.append(Work("Quiz", "quiz", [], week or None))
 
@@ -133,7 +133,7 @@ class Schedule:
         return [*self.notebooks, *map(notebook_name, self.course.omitted)]
 
     def _read_week(self, week: int, table: Settings) -> Week:
-        table.allow("parts", "notebooks", "due", "note")
+        table.allow_in_course("parts", "notebooks", "due", "note")
         numbers = {part.name: part.number for part in self.course.all_parts.values()}
         numbers |= {part.name: part.number for part in self.parts.values() if part.name}
         numbers |= {number: number for number in (*numbers.values(), *self.parts) if number}
@@ -218,7 +218,7 @@ class Schedule:
 
 def topics_of(settings: Settings) -> str:
     """Return the `topics` of a part or a notebook, which are one text or a list."""
-    if isinstance(settings.keys.get("topics"), list):
+    if isinstance(settings.values.get("topics"), list):
         return ", ".join(settings.names("topics"))
     return str(settings.get("topics", str, ""))
 
@@ -233,7 +233,7 @@ def schedule_of(course: Course) -> dict[str, Any]:
 
 def schedule_warnings(course: Course) -> list[str]:
     """Return a sentence, with file and line, for each doubtful point of the weeks, the outcomes and the marks."""
-    if not course.settings.keys:
+    if not course.settings.values:
         return []
     schedule = Schedule(course)
     checks = (_early_exams, _late_prerequisites, _unfitting_outcomes, _incomplete_work, _unmarked_expectations)

@@ -14,7 +14,7 @@ from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.course import Course, PartFolder
 from dslab.authoring.folders import LESSON, is_workshop
 from dslab.authoring.sections import ANCHOR
-from dslab.authoring.settings import suggestion
+from dslab.common.toml_tables import suggestion
 
 _LOCAL_LINK = re.compile(r"\]\(([\w./-]+\.(?:ipynb|md)|(?=#))")
 
@@ -31,7 +31,7 @@ def resolve_signposts(source: Source, course: Course, read_lesson: Callable[[Pat
         if cell.kind != "markdown" or not is_workshop(source.path):
             raise source.error(cell, "only a Markdown cell of a workshop can have `moved_to`: remove it")
         if name not in course.all_parts:
-            if source.name in course.catalogue.keys:  # ours may name a folder that a lecturer has deleted
+            if source.name in course.catalogue.values:  # ours may name a folder that a lecturer has deleted
                 continue
             raise source.error(cell, f'there is no part "{name}": {suggestion(name, course.all_parts)}')
         part = course.all_parts[name]

@@ -14,10 +14,11 @@ from dslab.authoring.course import Course, place_of, read_course
 from dslab.authoring.folders import notebook_name
 from dslab.authoring.quiz import QUIZ_MINUTES, with_rule_on_models
 from dslab.authoring.schedule import FINAL, MIDTERM, PROJECT, Schedule, Work, dropped_subjects, topics_of
-from dslab.authoring.settings import read_settings, suggestion
+from dslab.authoring.settings import read_settings
 from dslab.authoring.source import read_source
 from dslab.authoring.workload import PartMinutes, minutes_beside_exercises, part_minutes
 from dslab.common.contents import Exercise, read_contents
+from dslab.common.toml_tables import suggestion
 from dslab.sim.wording import count, listed
 
 _BEGIN = re.compile(r"<!-- generated: (.*?) -->")
@@ -43,7 +44,7 @@ def teaching_page_of(folder: Path) -> str | None:
         BuildError: course.toml or a marker has a mistake, or Git has left a conflict outside the tables.
     """
     path, course = folder / "README.md", read_course(folder)
-    if not course.settings.keys or not path.is_file() or b"<!-- generated: " not in path.read_bytes():
+    if not course.settings.values or not path.is_file() or b"<!-- generated: " not in path.read_bytes():
         return None
     try:
         text = path.read_text("utf-8-sig")

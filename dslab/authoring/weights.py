@@ -43,7 +43,7 @@ def read_builds(course: Course) -> list[Build]:
     kinds = [*_WEIGHTS, *read_weights(course)]
     builds: list[Build] = []
     for table in course.settings.tables("build"):
-        table.allow("name", "notebooks", "only")
+        table.allow_in_course("name", "notebooks", "only")
         name, notebooks = table.get("name", str, ""), table.names("notebooks", workshops, "workshop")
         if not key(name) or not notebooks:
             raise table.error("build", "this build is incomplete: give it a `name`, and list its workshops in "
@@ -56,11 +56,11 @@ def read_builds(course: Course) -> list[Build]:
                 raise table.error(shared[0], f'"{shared[0]}" already counts towards "{build.name}": remove one of the '
                                              "entries")
         chosen = [notebook for notebook in notebooks if paths[notebook] in course.sources]
-        limits = Settings(table.path, table.text, table.get("only", dict, {}), table.line_of("only"))
+        limits = Settings(table.path, table.source, table.get("only", dict, {}), table.line_of("only"))
         limits.allow(*workshops)
         only = {}
         for notebook in chosen:
-            if notebook in limits.keys:
+            if notebook in limits.values:
                 exercises = read_source(paths[notebook], course).exercises
                 only[notebook] = limits.names(notebook, exercises, f"exercise of {notebook}")
                 if not only[notebook]:
@@ -91,8 +91,8 @@ def read_minutes(course: Course) -> dict[str, float]:
 
 
 def _numbers(table: Settings, names: Collection[str], least: float, most: int = 100) -> dict[str, float]:
-    table.allow(*names)
-    numbers = {name: table.get(name, float) for name in names if name in table.keys}
+    table.allow_in_course(*names)
+    numbers = {name: table.get(name, float) for name in names if name in table.values}
     for name, number in numbers.items():
         if number != 0 and not least <= number <= most:
             raise table.error(name, f"`{name}` cannot be {number}: write 0, or a number from {least} to {most}")

@@ -70,7 +70,7 @@ class Plan:
 
 def relabel(part: Part, text: str) -> str:
     """Replace a part's former labels. Its `Proof` lists them, or else [formerly] in its part.toml."""
-    formerly = read_settings(part.file.with_name("part.toml")).table("formerly").keys
+    formerly = read_settings(part.file.with_name("part.toml")).table("formerly").values
     code = "\n".join(cell.text for cell in part.cells if cell.kind == "code")
     if proof := re.search(r"show_without\(([\w.]+\.PROOF)", code):
         names: dict[str, object] = {}

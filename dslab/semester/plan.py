@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from decimal import Decimal
-from difflib import get_close_matches
 from fractions import Fraction
 from pathlib import Path
 from typing import Any
 
-from dslab.common.pasted import parse_toml, pasted_hint
+from dslab.common.toml_tables import LARGEST, MOVE_TO_TOP, Table, UnreadableError, read_toml, suggestion
 from dslab.marks.holds.doubt_kinds import KINDS
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.platforms.times import ZONE_HINT, read_deadline, read_time, zone_named
-from dslab.marks.text import some, visible
+from dslab.marks.text import visible
 
 _CANVAS_LATE = "canvas_late_is_one_day"
 _LATE = ("due", "late_penalty", "grace", _CANVAS_LATE)
@@ -40,7 +38,6 @@ KEYS = {
     "excused": ("student", "team", "work", "reason"),
     "adjustment": ("student", "team", "work", "points", "new_total", "percent", "reason"),
 }
-_MOST = 1_000_000  # of any number
 
 
 def quoted(text: object) -> str:
@@ -50,14 +47,26 @@ def quoted(text: object) -> str:
 
 def nearest(word: str, words: Collection[str]) -> str:
     """How a message about an unknown word ends."""
-    close = get_close_matches(word, words, 1)
-    if not close and len(words) == 1:
-        return f"the only choice is {quoted(next(iter(words)))}"
-    return f"did you mean {quoted(close[0])}?" if close else f"choose one of {some(map(quoted, words), 30)}"
+    return suggestion(word, words, quoted)
 
 
-class Section:
-    """One table of the file, with a reader for each kind of value. A key that is not there gives None or nothing.
+def _misplaced(kind: str) -> dict[str, str]:
+    """Say where each key belongs, if a table of this kind does not allow it."""
+    advice = dict.fromkeys(KEYS[""], MOVE_TO_TOP) if kind else {}
+    headers = defaultdict(list)
+    for home in filter(None, KEYS):
+        for name in KEYS[home]:
+            if name not in KEYS[""] or name in (*_RULINGS, "confirm"):
+                headers[name].append(f"[[{_header(home)}]]")
+    return advice | {name: f"it belongs below {' or '.join(homes)}" for name, homes in headers.items()}
+
+
+def _header(kind: str) -> str:
+    return "work.part" if kind == "part" else kind
+
+
+class Section(Table):
+    """One table of the file, with readers for its times and paths. A key that is not there gives None or nothing.
 
     Attributes:
         where: how a message about it begins.
@@ -65,83 +74,27 @@ class Section:
 
     def __init__(self, values: Mapping[str, Any], kind: str, where: str, folder: Path) -> None:
         self.values, self.where, self.folder = values, where, folder
-        for name in values:
-            if name not in KEYS[kind]:
-                todo = ("move it above the first header in square brackets" if kind and name in KEYS[""]
-                        else nearest(name, KEYS[kind]))
-                if (name not in KEYS[""] or name in (*_RULINGS, "confirm")) and (
-                        homes := [f"[[{home}]]" for home in KEYS if home and name in KEYS[home]]):
-                    todo = f"it belongs below {' or '.join(homes).replace('[part', '[work.part')}"
-                raise self.error(f"{quoted(name)} is not a valid key here; {todo}")
-
-    def __contains__(self, name: str) -> bool:
-        return name in self.values
+        self.allow(*KEYS[kind], misplaced=_misplaced(kind))
 
     def error(self, text: str) -> GradebookError:
         """To be raised."""
         return GradebookError(f"{self.where}: {text}")
 
-    def need(self, name: str, example: str) -> None:
-        """Refuses a section without this key."""
-        if self.values.get(name) in (None, "", []):
-            raise self.error(f"`{name}` is missing; add a line such as {name} = {example}")
+    def error_at(self, key: str, text: str, value: str = "") -> GradebookError:
+        """As `error`, since a message names the entry and not the line."""
+        return self.error(text)
 
-    def one_of(self, *names: str) -> str:
-        """The one of these keys that is there."""
-        if len(given := [name for name in names if name in self]) != 1:
-            raise self.error("specify exactly one of " + " and ".join(f"`{name}`" for name in given or names))
-        return given[0]
+    def quote(self, value: object) -> str:
+        """As `quoted`."""
+        return quoted(value)
 
     def sections(self, kind: str) -> list[Section]:
         """The tables [[kind]]."""
-        tables = self.values.get(kind, [])
-        if not isinstance(tables, list) or not all(isinstance(one, dict) for one in tables):
-            raise self.error(f"begin each `{kind}` entry with the line [[{'work.' * (kind == 'part')}{kind}]], in "
-                             "double brackets")
+        tables = self.entries(_header(kind))
         names = (one.get("name") or one.get("student") or one.get("team") for one in tables)
         label = "[[excused]] entry" if kind == "excused" else kind
         return [Section(one, kind, f"{self.where}, {label} {count}" + f" ({quoted(name)})" * isinstance(name, str),
                         self.folder) for count, (one, name) in enumerate(zip(tables, names, strict=True), 1)]
-
-    def text(self, name: str, *choices: str) -> str:
-        """One text; with `choices`, one of these."""
-        value = self.values.get(name, "")
-        if not isinstance(value, str):
-            raise self.error(f"`{name}` must be a string; put it in quotes")
-        if choices and name in self and value not in choices:
-            raise self.error(f"`{name}` cannot be {quoted(value)}; {nearest(value, choices)}")
-        return value.strip()
-
-    def truth(self, name: str, default: bool) -> bool:
-        """True or false."""
-        value = self.values.get(name, default)
-        if not isinstance(value, bool):
-            raise self.error(f"write `{name} = {str(not default).lower()}`, without quotes, or delete that line")
-        return value
-
-    def texts(self, name: str) -> list[str]:
-        """One text or a list of them."""
-        return self.as_texts(name, self.values.get(name, []))
-
-    def as_texts(self, name: str, value: object) -> list[str]:
-        """As `texts`. A whole number counts as one, since an id or a question may be written without quotes."""
-        values = value if isinstance(value, list) else [value]
-        if not all(type(one) in (str, int) and str(one).strip() for one in values):
-            raise self.error(f'`{visible(name, 80)}` must be a non-empty string or a list of them; write "one" or '
-                             '["one", "two"]')
-        return [str(one).strip() for one in values]
-
-    def number(self, name: str, least: int = 0, most: int = _MOST, whole: bool = False) -> Fraction | None:
-        """A number exactly as it is written."""
-        return self.as_number(name, self.values[name], least, most, whole) if name in self else None
-
-    def as_number(self, name: str, value: Any, least: int, most: int, whole: bool = False) -> Fraction:
-        """As `number`."""
-        is_decimal = isinstance(value, Decimal) and value.is_finite() and abs(value.adjusted()) < 20 and not whole
-        if not (type(value) is int or is_decimal) or not least <= value <= most:
-            wanted = least if least == most else f"a {'whole ' * whole}number from {least:,} to {most:,}"
-            raise self.error(f"`{visible(name, 80)}` cannot be {quoted(value)}; write {wanted}, without quotes")
-        return Fraction(value)
 
     def time(self, name: str) -> datetime | None:
         """A time as `gradebook` reads it."""
@@ -324,11 +277,9 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
     """The plan in a file. Without `check_paths`, its folders and tables of points need not be there yet."""
     text = text_in(read_bytes(path), str(path))[0].lstrip("\ufeff")
     try:
-        values = parse_toml(text, parse_float=Decimal)
-    except (ValueError, ArithmeticError, RecursionError) as error:
-        reason = re.sub(r" \((at [^()]*)\)$", r" \1", visible(str(error), 200))
-        raise GradebookError(f"{path}: this is not valid TOML ({reason}){pasted_hint(text, error)}. Put strings in "
-                             'straight quotes, and write paths with "/" and numbers with a decimal point') from None
+        values = read_toml(text, parse_float=Decimal)
+    except UnreadableError as error:
+        raise GradebookError(f"{path}, line {error.line}: {visible(str(error), 400)}") from None
     top = Section(values, "", str(path), path.parent)
     top.need("class", '"class.csv"')
     groups = _groups(top)
@@ -456,7 +407,7 @@ def _source(section: Section, above: list[Section], top: Section) -> Source:
     due_doubts = next((one.time_doubts("due") for one in above if "due" in one), [])
     confirmations = [confirmation for one in (*above, top) for confirmation in _confirmations(one)]
     is_stored_policy = any(line.kind == "canvas-late" and line.students is None for line in confirmations)
-    policies = (level.truth(_CANVAS_LATE, default=False) for level in (*above, top) if _CANVAS_LATE in level)
+    policies = (level.get(_CANVAS_LATE, bool) for level in (*above, top) if _CANVAS_LATE in level)
     canvas_late_is_one_day = next(policies, is_stored_policy)  # the innermost one counts
     return Source(section.text("name") or path.stem, section, path, due, penalty, grace, top.zone("time_zone"),
                   due_doubts, confirmations, canvas_late_is_one_day)
@@ -555,7 +506,7 @@ def _decision(section: Section, table: str, named: Mapping[str, list[Work]], nam
     works = list(dict.fromkeys(work for name in section.texts("work") for work in named[key(name)]))
     if table == "adjustment" and len(works) > 1:
         raise section.error("`work` names several pieces of work; write an adjustment for each")
-    bounds = {"days": (0, 1000), "new_total": (0, _MOST), "points": (-_MOST, _MOST), "percent": (-100, 100)}
+    bounds = {"days": (0, 1000), "new_total": (0, LARGEST), "points": (-LARGEST, LARGEST), "percent": (-100, 100)}
     amount = section.number(kind, *bounds[kind]) if kind in bounds else None
     is_placeholder = section.text("reason") in ("…", "...")  # from an example
     return Decision(kind, section, works, amount or Fraction(0), "" if is_placeholder else section.text("reason"))

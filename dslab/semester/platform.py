@@ -42,7 +42,7 @@ def read_rulings(section: Section, course: Class, people: People, where: str) ->
             raise section.error(
                 f"the mark {mark} for {course.shown(row)} appears under both `accept` and `overrule`; delete one"
             )
-    return Rulings(marks["accept"], marks["overrule"], section.truth("accept_all", default=False), where)
+    return Rulings(marks["accept"], marks["overrule"], section.get("accept_all", bool, default=False), where)
 
 
 def downloads(

@@ -285,7 +285,7 @@ class _Reports:
             raise self.section.error(f"the results in {source.path} are damaged or are not worth any points; grade the "
                                      "hand-ins again, or remove this work if all of it is elective")
         self.chosen = self._chosen(results)
-        if not self.section.truth("paper", default=True):
+        if not self.section.get("paper", bool, default=True):
             results = list(map(_without_paper, results))
         results += [one | {"points": 0, "problem": MACHINE} for one in waiting]
         self.is_exam = any("exam" in hand_in for hand_in in results)

@@ -80,14 +80,14 @@ def test_a_link_to_an_omitted_part_is_named_and_taken_out(folder, address):
 
 
 @pytest.mark.parametrize(("file", "old", "new", "line", "words"), [
-    ("course.toml", '"elm"', '"elms"', 4, 'perhaps you meant "elm"'),
+    ("course.toml", '"elm"', '"elms"', 4, 'did you mean "elm"'),
     ("course.toml", '"elm"', '"oak"', 4, '"oak" twice'),
     ("course.toml", '"elm",', '"elm"', 4, "the file is not valid TOML"),
     ("course.toml", '"elm"', "1.2", 4, "not a list of names"),
-    ("course.toml", "parts", "part", 4, 'you meant "parts"'),
-    ("course.toml", "01-trees", "01_trees", 3, 'you meant "01-trees"'),
+    ("course.toml", "parts", "part", 4, 'you mean "parts"'),
+    ("course.toml", "01-trees", "01_trees", 3, 'you mean "01-trees"'),
     ("course.toml", LIST, "", 1, "the course is empty"),
-    ("01_trees/ash/part.toml", '"elm"', '"elms"', 2, 'you meant "elm"'),
+    ("01_trees/ash/part.toml", '"elm"', '"elms"', 2, 'you mean "elm"'),
     ("01_trees/oak/part.toml", "1.1", "1.2", 1, "both have the number 1.2"),
     ("01_trees/oak/part.toml", "1.1", "2.1", 1, "not a valid part number for section 1"),
     ("01_trees/elm/lesson.py", "elm-why", "oak-why", 1, "line 1 of 01_trees/oak/lesson.py"),

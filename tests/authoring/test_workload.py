@@ -163,7 +163,7 @@ def test_rounded_weeks_add_up_to_the_total(folder):
     [
         (PART, "[2]", '["2"]', "line 2: .*not a list of numbers"),
         (PART, "= 6", "= -6", "line 3: .*cannot have -6 pages"),
-        ("course.toml", "slide =", "slides =", 'line 15: .*you meant "slide"'),
+        ("course.toml", "slide =", "slides =", 'line 15: .*you mean "slide"'),
         ("course.toml", "= 60", "= nan", "line 15: .*to 600"),
     ],
 )

@@ -132,8 +132,8 @@ def test_a_quiz_at_the_wrong_time_is_named_with_its_line(notebooks):
     assert "line 22: the quiz in week 2 asks about a build that is not due until the end of week 2" in early[0]
     for line, sentence in (
         ("week = 5", "no week 5"),
-        ("wen = 'x'", 'you meant "when"'),
-        ("when = 2026-12-11", "quoted string"),
+        ("wen = 'x'", 'you mean "when"'),
+        ("when = 2026-12-11", "string in quotes"),
     ):
         with pytest.raises(BuildError, match=f"line 22: .*{sentence}"):
             Schedule(choose(notebooks, f"{COURSE}[quiz]\n{line}"))

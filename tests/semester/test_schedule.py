@@ -82,12 +82,12 @@ def test_scaled_weights_add_up_to_100_and_none_becomes_0():
 
 
 @pytest.mark.parametrize(("old", "new", "sentence"), [
-    ('["raft"]', '["rafd"]', 'line 19: .*you meant "raft"'),
+    ('["raft"]', '["rafd"]', 'line 19: .*you mean "raft"'),
     ('["raft"]', "[2.3]", "line 19: .*in quotes"),
     ('["raft"]', '["paxos"]', "line 19: .*already in week 1"),
     ('"3.5"]', '"3.5"]\ndue = ["02-consensus"]', "line 18: .*until week 2"),
-    ('"chain"', '"chains"', 'line 21: .*you meant "chain"'),
-    ("key-value", "keyvalue", 'line 10: .*you meant "key-value"'),
+    ('"chain"', '"chains"', 'line 21: .*you mean "chain"'),
+    ("key-value", "keyvalue", 'line 10: .*you mean "key-value"'),
     ("final = 50", "final = nan", "line 15: .*from 1 to 100"),
     ('Raft "light"', "Final", "line 8: .*rename the build"),
 ])

@@ -9,8 +9,8 @@ from types import SimpleNamespace
 from typing import Any
 
 from dslab.authoring.cells import Source
-from dslab.authoring.settings import suggestion
 from dslab.authoring.targets import nodes_in
+from dslab.common.toml_tables import suggestion
 from dslab.sim.verbs import VERBS
 
 _QUANTIFIERS = ("any", "all", "count")

@@ -77,13 +77,13 @@ def without_unneeded_cells(source: Source, course: Course) -> Source:
         BuildError: one of them does not exist.
     """
     known = [*course.all_parts, *map(_name_in_needs, course.sources + course.omitted)]
-    if not course.settings.keys:  # without a course.toml, nothing is omitted
+    if not course.settings.values:  # without a course.toml, nothing is omitted
         return source
     required, cells = _required(course), []
     for cell in source.cells:
         needs, needs_any = cell.keys.get("needs", []), cell.keys.get("needs_any", [])
         for name in needs + needs_any:
-            if name not in known and source.name not in course.catalogue.keys:  # ours may name a deleted folder
+            if name not in known and source.name not in course.catalogue.values:  # ours may name a deleted folder
                 raise source.error(cell, f'there is no part or notebook "{name}": correct the name', 0)
         if required.issuperset(needs) and (not needs_any or required.intersection(needs_any)):
             cells.append(cell)
@@ -190,7 +190,7 @@ def _sources_outside_the_list(course: Course) -> Iterator[BuildError]:
                                       f"edition, `git diff MERGE_HEAD...HEAD -- {file}` lists your changes to the "
                                       f"file. Make the same changes in the folder, run `git rm {file}`, and build "
                                       "again")
-        if notebook_name(path) not in course.catalogue.keys and (other := course.section_in_the_way(path)):
+        if notebook_name(path) not in course.catalogue.values and (other := course.section_in_the_way(path)):
             yield BuildError(path, 1, f"{other} has the same number, so this file's parts do not appear in any week or "
                                       "exam: begin its name with an unused number, such as 11")
 

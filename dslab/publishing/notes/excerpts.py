@@ -37,7 +37,7 @@ def index_words(part: Part) -> list[str]:
 def abbreviations(notebooks: Path) -> dict[str, str]:
     """Read the catalogue's abbreviations, with the words that each stands for. A mistake raises BuildError."""
     table = read_settings(notebooks / "source" / "catalogue.toml").table("abbreviations")
-    return {short: table.get(short, str) for short in table.keys}
+    return {short: table.get(short, str) for short in table.values}
 
 
 def on_paper(text: str) -> str:
@@ -96,6 +96,6 @@ def notes(part: Part) -> list[str]:
     text = reworded(part, [f"{cell.text}\n\n{BOX_END}" if cell in part.boxes else _ANSWER.sub("**Answer.** ", cell.text)
                            for cell, after in zip(cells, cells[1:] + cells[:1])
                            if cell.kind == "markdown" and (after.kind != "code" or cell.text.startswith("#"))])
-    for words in choices(part).keys.get("omit", ()):
+    for words in choices(part).values.get("omit", ()):
         text = text.replace(passage(text, words), "")
     return paragraphs(text)

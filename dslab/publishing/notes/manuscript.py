@@ -178,7 +178,7 @@ def _notes(part: Part, rest: list[str]) -> Iterator[Block]:
 def _still(lecture: Lecture) -> list[Block]:
     """The picture of one run without an assumption, if possible of one that the lecture shows."""
     rows = excerpts.dropped(lecture.part)
-    for label in excerpts.choices(lecture.part).keys.get("still", (*lecture.plan.named("without"), *rows)):
+    for label in excerpts.choices(lecture.part).values.get("still", (*lecture.plan.named("without"), *rows)):
         label = label if label in rows else relabel(lecture.part, label)
         if label in rows and (run := lecture.runs.get(label)) and run.shown:
             caption = f"The run without {label}. {rows[label][0]} {literal(' '.join(run.notes))}"
