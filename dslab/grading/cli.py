@@ -22,7 +22,7 @@ from dslab.common.memory import free_bytes
 from dslab.common.outputs import OutputError
 from dslab.grading.assignment_record import AssignmentRecord, assignment_fingerprint, stamp_of
 from dslab.grading.attempts import note_contents
-from dslab.grading.download import Download
+from dslab.grading.download import Download, refuse_other_work
 from dslab.grading.own_code import is_confirmed_as_own, is_in_own_course
 from dslab.grading.reading.assignment import assignment_of, read_assignment, read_instructors
 from dslab.grading.reading.collection import collect
@@ -222,7 +222,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         downloaded = found
         reader = Reader(assignment, found, beside.public)
         if download:
-            download.refuse_other_work(assignment, found, out)
+            refuse_other_work(assignment, found, out)
             found = download.with_attempts(found, about, reader, out)
             print(f"grading {len(downloaded)} hand-in{'' if len(downloaded) == 1 else 's'}", flush=True)
         else:

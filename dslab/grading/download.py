@@ -119,10 +119,6 @@ class Download:
             f"nothing was changed. If those should no longer count, move or delete it. Otherwise, run:\n    {command}"
         )
 
-    def refuse_other_work(self, assignment: Assignment, found: Sequence[Found], out: Output) -> None:
-        """Raises OutputError if these seem to be the hand-ins for another assignment."""
-        _refuse_other_work(assignment, found, earlier_hand_ins(out.path))
-
     def compare(self, assignment: Assignment, about: Mapping[str, Submission], out: Output, again: bool) -> None:
         """Finds which results to keep, because the reports have no file for them."""
         for old, result in self._absent(as_entries(about), out):
@@ -191,8 +187,9 @@ def _without_points(hand_in: Entry, assignment: Assignment) -> Result:
     return unreadable(assignment, hand_in["name"], hand_in.get("problem", why))
 
 
-def _refuse_other_work(assignment: Assignment, found: Sequence[Found], before: Sequence[Data]) -> None:
+def refuse_other_work(assignment: Assignment, found: Sequence[Found], out: Output) -> None:
     """Refuses a download in which nothing can be graded, or that would replace points with mostly other notebooks."""
+    before = earlier_hand_ins(out.path)
     ungraded = {old["name"] for old in before if "problem" in old}
     right, wrong, problem = 0, 0, ""
     for hand_in in found:

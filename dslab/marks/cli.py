@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any, NamedTuple, Protocol, cast
+from typing import Any, NamedTuple, cast
 
 from dslab.common.arguments import Parser
 from dslab.common.decoding import encode
@@ -57,18 +57,6 @@ class Exported(NamedTuple):
     changes: list[str] | None  # None at the first export
     lines: list[str]  # what `gradebook` prints about its work
     caution: str  # to read before the upload; may be empty
-
-
-class Semester(Protocol):
-    """A semester file, as the export of one of its folders sees it."""
-
-    work: str  # the name of the work that counts this folder
-
-    def join(self, export: Export) -> None:
-        """Sets `export.rules`."""
-
-    def settle(self, export: Export, column: str, download: Download) -> tuple[Settled, Comparison, dict[int, int]]:
-        """Returns the points that count, in the rows of a gradebook; their comparison; and its row for each."""
 
 
 def _kept(out: Output, files: dict[str, str], one: Entry) -> Result | None:
@@ -255,7 +243,7 @@ def main(argv: Sequence[str] | None = None, complete: Callable[[argparse.Namespa
     """Fills a gradebook; returns 0, or 2 if one of the files cannot be used.
 
     Args:
-        complete: adds to the options what the command line does not name, such as the folder's `Semester`.
+        complete: adds to the options what the command line does not name, such as the folder's `SemesterColumn`.
     """
     options = _parser().parse_args(sys.argv[1:] if argv is None else argv)
     try:

@@ -40,7 +40,7 @@ def _cell(score: Score, decimals: int) -> str:
     return written(score.low, decimals) if score.state == GRADED else score.label
 
 
-def _remarks(plan: Plan, mark: Mark) -> list[str]:
+def _remarks(mark: Mark) -> list[str]:
     remarks = [f"{name} is below its minimum of {text_of(least)}" for name, _, least in mark.missed]
     for label in (OPEN, DIFFERS):
         if waiting := [work.name for work, score in mark.scores.items() if score.label == label]:
@@ -62,7 +62,7 @@ def marks_csv(plan: Plan, course: Class, marks: Marks, pages: Mapping[int, str])
         rows.append([one.called, one.name, number, one.login, one.mail, written(mark.total, decimals), mark.status,
                      mark.grade, mark.result, written(mark.low, decimals), written(mark.high, decimals),
                      *(written(mark.groups.get(group), decimals) for group in groups),
-                     *(_cell(mark.scores[work], decimals) for work in plan.works), "; ".join(_remarks(plan, mark)),
+                     *(_cell(mark.scores[work], decimals) for work in plan.works), "; ".join(_remarks(mark)),
                      pages[row]])
     return "\ufeff" + csv_text([no_formula(visible(cell)) for cell in row] for row in rows)
 

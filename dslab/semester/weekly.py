@@ -98,7 +98,7 @@ def _is_for(source: Source, name: str) -> bool:
 
 
 class SemesterColumn:
-    """The column of one folder of reports, as the semester file decides it. It is `gradebook`'s `Semester`."""
+    """The column of one folder of reports, as the semester file decides it. `gradebook` calls its methods."""
 
     def __init__(self, plan: Plan, pieces: Sequence[tuple[Work, Source]], check: CheckAssignment | None) -> None:
         self.plan, self.pieces, self.course = plan, pieces, Class(plan.section, plan.folders, None, check)

@@ -21,7 +21,6 @@ from dslab.marks.reports import (
     gradescope_json,
     integrity_csv,
     junit_xml,
-    results_json,
     write_reports,
 )
 from dslab.marks.text import points_text
@@ -306,10 +305,12 @@ def test_an_empty_class_has_a_summary(assignment, tmp_path):
     assert "0 hand-ins" in Page((tmp_path / "summary.html").read_text("utf-8")).text
 
 
-def test_results_json_is_canonical(assignment, results):
+def test_results_json_is_canonical(assignment, results, tmp_path):
     """Same results in another order, same bytes; the shape that others rely on."""
-    text = results_json(assignment, results)
-    assert text == results_json(assignment, results[::-1])
+    write_reports(assignment, results, tmp_path / "forwards", isolation="full")
+    write_reports(assignment, results[::-1], tmp_path / "backwards", isolation="full")
+    text = (tmp_path / "forwards" / "results.json").read_text("utf-8")
+    assert text == (tmp_path / "backwards" / "results.json").read_text("utf-8")
     data = json.loads(text)
     assert (data["schema"], data["assignment"]) == (1, "02-consensus")
     assert [one["name"] for one in data["hand_ins"]] == ["<b>ben</b>", "=cleo()", "anna"]

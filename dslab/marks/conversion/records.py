@@ -28,7 +28,7 @@ _OWN_DEADLINES = "export/semester-extensions.csv"  # a table that earlier editio
 def upgraded_export(record: Data) -> Data:
     """Return export.json with the keys that its edition did not write."""
     students = [{"held": [], **student} for student in record["students"]]
-    rules = record["rules"]
+    rules: Data = record["rules"]
     # Before there were "flags", every rule carried over to the next export.
     flags: Data = {**record.get("flags", rules)}
     if "flags" not in record and not rules.get("due"):

@@ -13,14 +13,12 @@ from datetime import timedelta
 from dslab.marks.lateness import Deadline, is_late_by
 from dslab.marks.platforms.lists import TableDoubt, Target, information
 from dslab.marks.results import Entry
-from dslab.marks.steps.deadline_doubts import deadline_doubts, zone_doubt
+from dslab.marks.steps.deadline_doubts import FAR_DAYS, deadline_doubts, zone_doubt
 from dslab.marks.steps.log import Log
 from dslab.marks.steps.matching import Matching
 from dslab.marks.steps.measuring import Lateness
 from dslab.marks.steps.rules import Rules
 from dslab.marks.text import some, some_names, visible
-
-_FARTHEST = timedelta(days=60)  # that a decided time may be from its deadline
 
 
 def raise_lateness_doubts(
@@ -103,9 +101,9 @@ def _odd_decided_times(lateness: Lateness, deadline: Deadline, matching: Matchin
         due = lateness.extended.get(name, deadline.due)
         distance = abs(deadline.zone.localize(time) - deadline.zone.localize(due))
         # "On time" is noted as the usual deadline, from which an extension may be far away.
-        if time != deadline.due and distance > _FARTHEST:
+        if time != deadline.due and distance > timedelta(days=FAR_DAYS):
             detail = (
-                f"{matching.called(name)}: the decided time, {time:%Y-%m-%d %H:%M}, is more than {_FARTHEST.days} days "
+                f"{matching.called(name)}: the decided time, {time:%Y-%m-%d %H:%M}, is more than {FAR_DAYS} days "
                 f"from the deadline, {due:%Y-%m-%d %H:%M}."
             )
             yield _about("lateness", [name], detail)

@@ -60,7 +60,7 @@ def _arrival(upload: Found, source: Origin) -> tuple[float, tuple[float, ...]]:
     if source.time:
         return source.time.timestamp(), ()
     if source.platform == "canvas":
-        return int(source.prefix.split("_")[-2]), ()
+        return source.canvas_file_number, ()
     if upload.entry:
         return math.inf, upload.entry.date_time
     return math.inf, () if upload.problem or not upload.path.exists() else tuple(localtime(upload.path.stat().st_mtime))
