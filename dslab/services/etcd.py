@@ -19,9 +19,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import Any, NamedTuple
 
-from dslab.live.downtime import TRIALS, Downtimes, predicted
 from dslab.live.keeper import Keeper, ServiceError
-from dslab.sim import System
 
 from .ports import Ports
 
@@ -81,12 +79,8 @@ def _environment(path: str) -> dict[str, str]:
     return {"ETCD_UNSUPPORTED_ARCH": refused[1]} if refused else {}
 
 
-def _check_timing(heartbeat: int, timeout: int, spelling: str) -> None:
-    """Refuses what etcd would refuse, and names the nearest timings that it takes.
-
-    Args:
-        spelling: how the caller writes an election timeout, with the fields `shortest` and `longest`.
-    """
+def _check_timing(heartbeat: int, timeout: int) -> None:
+    """Refuses what etcd would refuse, and names the nearest timings that it takes."""
     if not all(str(ms).isdecimal() and int(ms) > 0 for ms in (heartbeat, timeout)):
         rule, beat, shortest = "positive whole numbers of milliseconds", HEARTBEAT, ELECTION_TIMEOUT
     elif not HEARTBEATS * int(heartbeat) <= int(timeout) <= LONGEST_TIMEOUT:
@@ -96,8 +90,7 @@ def _check_timing(heartbeat: int, timeout: int, spelling: str) -> None:
     else:
         return
     raise ServiceError(f"etcd rejects heartbeat {heartbeat!r} with election timeout {timeout!r}, because it requires "
-                       f"{rule}; use heartbeat={beat}, "
-                       f"election_timeout={spelling.format(shortest=shortest, longest=2 * shortest)}")
+                       f"{rule}; use heartbeat={beat}, election_timeout={shortest}")
 
 
 class Cluster:
@@ -283,7 +276,7 @@ def etcd(nodes: int = 3, *, heartbeat: int = HEARTBEAT, election_timeout: int = 
     """
     if not isinstance(nodes, int) or not 1 <= nodes <= 9:
         raise ServiceError(f"an etcd cluster here must have 1 to 9 members, not {nodes!r}")
-    _check_timing(heartbeat, election_timeout, "{shortest}")
+    _check_timing(heartbeat, election_timeout)
     found = probe()
     if found.path is None:
         raise ServiceError(found.why_not)
@@ -299,38 +292,6 @@ def etcd(nodes: int = 3, *, heartbeat: int = HEARTBEAT, election_timeout: int = 
         keeper.stop()
         if cluster is not None:
             cluster._reserved.close()
-
-
-def compare_downtime(system: System, *, kills: int = 5, trials: int = TRIALS, seed: int = 1) -> Downtimes:
-    """Kills the leader of a real etcd cluster again and again, and predicts the same with the simulator's Raft.
-
-    Args:
-        system: of the simulator, such as raft.cluster(3, heartbeat=100, election_timeout=(1000, 2000)); etcd gets as
-            many members, the same heartbeat and the same shortest election timeout, which it draws up to twice as long.
-        kills: of etcd's leader. trials: simulated kills.
-        seed: of the simulated ones.
-
-    Returns:
-        The times without a leader side by side. Where etcd is not installed only the simulator's, with a note that says
-        how to get it.
-
-    Raises:
-        ServiceError: etcd refuses the system's timings; the sentence names some that it takes.
-    """
-    times = {"simulator": predicted(system, trials=trials, seed=seed)}
-    found = probe()
-    if found.path is None:
-        return Downtimes(times, f"Nothing was measured: {found.why_not}.")
-    server = system.classes[system.servers[0]]
-    timing = {name: system.options.get(name, getattr(server, name)) for name in ("heartbeat", "election_timeout")}
-    heartbeat, (timeout, _) = round(timing["heartbeat"]), map(round, timing["election_timeout"])
-    _check_timing(heartbeat, timeout, "({shortest}, {longest})")
-    with etcd(len(system.servers), heartbeat=heartbeat, election_timeout=timeout) as cluster:
-        real = [cluster.downtime()[0] for _ in range(kills)]
-    return Downtimes({f"etcd {found.version}": real, **times},
-                     "etcd: real processes, timed from SIGKILL until a survivor reports a new leader; heartbeat "
-                     f"{heartbeat} ms, election timeout {timeout} to {2 * timeout} ms. etcd measures time in ticks of "
-                     "one heartbeat.")
 
 
 def _base64(text: str) -> str:

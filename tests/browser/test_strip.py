@@ -12,6 +12,7 @@ from dslab.protocols import shared_memory
 from dslab.sim.threads import in_order
 from dslab.widgets import bundle
 from dslab.widgets.predict import Prediction
+from tests.fixtures.shared_memory_variants import left_fork_first
 
 from .accessibility import axe_violations
 from .predictions import answer
@@ -87,7 +88,7 @@ def test_predict_then_change_the_order_by_mouse_and_by_keyboard(page: Page):
 
 
 def test_philosophers_are_led_into_a_deadlock_that_everybody_can_read(page: Page, axe: Path):
-    show(page, Lab(shared_memory.table(shared_memory.left_fork_first), schedule=in_order("p0", "p0")))
+    show(page, Lab(shared_memory.table(left_fork_first), schedule=in_order("p0", "p0")))
     press(page, "Step p0", "Step p1", "Step p2")
     expect(page.locator(".is-failure .ds-headline")).to_have_text("No thread can continue")
     expect(page.locator(".ds-banner")).to_have_count(0)

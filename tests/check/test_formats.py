@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from dslab.check.consistency.edn import read_edn
+from dslab.check.consistency.edn import Edn
 from dslab.check.consistency.events import read_events
 from dslab.check.consistency.formats import FORMATS, read_history
 from dslab.check.consistency.history import HistoryError, check_history
@@ -20,7 +20,7 @@ from dslab.check.consistency.history import HistoryError, check_history
     ("##Inf", float("inf")),
 ])
 def test_edn(text, value):
-    assert read_edn(text) == value
+    assert Edn(text).value() == value
 
 
 @pytest.mark.parametrize(("text", "says"), [
@@ -34,7 +34,7 @@ def test_edn(text, value):
 ])
 def test_what_is_no_edn(text, says):
     with pytest.raises(HistoryError) as error:
-        read_edn(text)
+        Edn(text).value()
     assert str(error.value) == says
 
 

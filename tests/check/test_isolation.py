@@ -11,7 +11,7 @@ import pytest
 from dslab.check.consistency import dependencies, isolation, transactional, workloads
 from dslab.check.consistency.formats import read_history
 from dslab.check.consistency.history import HistoryError, Operation, check_history
-from dslab.check.consistency.levels import LEVELS, forbidden, implied, level_named, ruled_out, strongest
+from dslab.check.consistency.levels import LEVELS, forbidden, implied, level_named, ruled_out
 from dslab.check.consistency.separations import BETWEEN_TRANSACTIONS
 
 sys.path.insert(0, str(Path(__file__).parent))
@@ -47,7 +47,6 @@ def test_stronger_implies_weaker():
         kept = transactional.satisfied(operations, KIND[lists])
         for level in kept:
             assert set(implied(level)) <= set(kept), (level, operations)
-        assert transactional.strongest_levels(operations, KIND[lists]) == strongest(kept)
 
 
 def recorded_from_registers(rng, size, clients, objects):

@@ -11,11 +11,12 @@ from pathlib import Path
 import pytest
 
 from dslab import simulate
-from dslab.check.consistency import causal, eventual, weaker
+from dslab.check.consistency import causal, eventual
 from dslab.check.consistency.history import CONSISTENCY, HistoryError, Operation, check_history
 from dslab.check.consistency.isolation import fits
 from dslab.check.consistency.levels import IMPLIES, LEVELS, forbidden, implied, strongest
 from dslab.check.consistency.ordering import Budget
+from dslab.check.consistency.properties import linearizable
 from dslab.check.consistency.separations import BETWEEN, BETWEEN_TRANSACTIONS, SAME, SEPARATIONS, judge, separating
 from dslab.check.consistency.transactional import anomalies
 from dslab.check.invariants import check_trace
@@ -156,16 +157,13 @@ def violated(case, make):
 
 def test_properties_of_runs():
     stale, wanders = local_reads.cases.OTHER_CLIENT, local_reads.cases.WANDERS
-    for make in (weaker.sequential, weaker.causal, weaker.read_your_writes, weaker.monotonic_reads, weaker.pram,
-                 weaker.monotonic_writes, weaker.writes_follow_reads):
-        assert make().title and make().code and make().consistency in CONSISTENCY
-        assert violated(stale, make()) == []
-    assert violated(wanders, weaker.read_your_writes()) == []
-    for make in (weaker.sequential, weaker.monotonic_reads, weaker.monotonic_writes):
-        (found,) = violated(wanders, make())
+    writes_in_order = "monotonic reads + monotonic writes"
+    for name in ("sequential", "causal", "read your writes", "monotonic reads", "pram", writes_in_order,
+                 "monotonic reads + writes follow reads"):
+        made = linearizable("register", consistency=name)
+        assert made.title and made.code and made.consistency in CONSISTENCY
+        assert violated(stale, made) == []
+    assert violated(wanders, linearizable("register", consistency="read your writes")) == []
+    for name in ("sequential", "monotonic reads", writes_in_order):
+        (found,) = violated(wanders, linearizable("register", consistency=name))
         assert "c2" in found.violation.nodes and "c2 read x" in found.violation.text
-    assert violated(wanders, weaker.agreeing(after=200)) == []
-    (found,) = violated(wanders, weaker.agreeing(after=0))
-    assert "although" in found.violation.text
-    with pytest.raises(HistoryError, match="a time in ms"):
-        weaker.agreeing(after=-1)

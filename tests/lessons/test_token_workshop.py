@@ -4,8 +4,8 @@ from itertools import product
 
 import pytest
 
-from dslab.check.exercises.calls import judge_calls
 from dslab.check.exercises.feedback import CheckFailed
+from dslab.check.exercises.generated import judge_generated
 from dslab.lessons.tokens import bank, forgery, logout, rotation
 from dslab.lessons.tokens.receiver import findings
 from dslab.services import tokens
@@ -95,4 +95,4 @@ def test_a_deny_list_may_be_a_set():
         return {one["jti"] for one in issued if now < one["exp"] + 60
                 and (one["iat"] <= everywhere.get(one["sub"], -1) or one["jti"] in [jti for *_, jti in logouts])}
 
-    assert "x: right" in judge_calls("x", deny_list, [*logout.CASES, *logout.random_cases(range(100))])
+    assert "x: right" in judge_generated("x", deny_list, logout.SPECIFICATION, first=logout.CASES)

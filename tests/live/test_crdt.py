@@ -7,6 +7,7 @@ import pytest
 from dslab.check.invariants import HELD, check_trace
 from dslab.live import start
 from dslab.protocols import crdt
+from tests.fixtures import crdt_variants
 
 SECONDS = 60  # nothing here takes a second; a busy machine may need many
 
@@ -17,7 +18,7 @@ def all_show(value):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("server", [crdt.PNCounterReplica, crdt.operations.CounterReplica])
+@pytest.mark.parametrize("server", [crdt.PNCounterReplica, crdt_variants.CounterReplica])
 def test_acknowledged_updates_survive_a_kill_and_count_once(server):
     """By states and by operations: n1 answers and is killed at once; the others hear of it when it is back."""
     with start(crdt.cluster(3, server=server, clients=2), seed=1) as running:

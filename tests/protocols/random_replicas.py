@@ -21,13 +21,14 @@ from dslab.protocols.chord.properties import ROUNDS, disorder
 from dslab.protocols.chord.ring import PERIOD
 from dslab.sim import System
 from dslab.sim.case import Case
+from tests.fixtures import crdt_variants
 
 sys.path.insert(0, str(Path(__file__).parent))
 
 from live_judge import LiveRun
 
 OPERATIONS = {f"{cls.payload.kind} by operations": cls for cls in (
-    crdt.operations.CounterReplica, crdt.operations.SetReplica, crdt.operations.SequenceReplica)}
+    crdt_variants.CounterReplica, crdt_variants.SetReplica, crdt.operations.SequenceReplica)}
 TYPES = {**crdt.REPLICAS, **OPERATIONS}
 SITES = (anti_entropy.Push, anti_entropy.Pull, anti_entropy.PushPull, anti_entropy.Comparing)
 CONTENTS = tuple((f"k{number}", f"{number}") for number in range(8))

@@ -112,9 +112,15 @@ def test_push_and_pull_together_are_faster():
     assert both < push * 2 / 3
 
 
+class BlindCoin(rumours.Push):
+    """Tosses a coin after each contact, whatever the other knew."""
+
+    feedback = counter = False
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(("server", "k", "residue", "messages"), [
-    (rumours.Push, 1, 0.18, 1.7), (rumours.Push, 2, 0.037, 3.3), (rumours.BlindCoin, 2, 0.20, 1.6),
+    (rumours.Push, 1, 0.18, 1.7), (rumours.Push, 2, 0.037, 3.3), (BlindCoin, 2, 0.20, 1.6),
     (rumours.Pull, 1, 0.031, 2.7)])
 def test_rumours_leave_the_papers_residue(server, k, residue, messages):
     """Demers et al., tables 1 to 3, n = 1000; here fewer sites, so within three deviations or a tenth."""

@@ -15,9 +15,10 @@ from dslab.protocols.crdt.registers import MVRegister
 from dslab.protocols.crdt.sequence import RGA
 from dslab.protocols.crdt.sets import OptimisedORSet, ORSet
 from dslab.protocols.crdt.specification import RULES, expected, update
+from tests.fixtures import crdt_variants
 
 OPERATIONS = {cls.payload.kind: cls for cls in (
-    crdt.operations.CounterReplica, crdt.operations.SetReplica, crdt.operations.SequenceReplica)}
+    crdt_variants.CounterReplica, crdt_variants.SetReplica, crdt.operations.SequenceReplica)}
 SERVERS = {**crdt.REPLICAS, **OPERATIONS}
 
 
@@ -129,9 +130,9 @@ def test_two_replicas_keep_their_promises_in_every_order(kind, requests):
 def test_operations_keep_their_promises_in_every_order():
     """Exhausted: three replicas that send operations, copies included; nothing is sent again, so losses stay."""
     requests = [HOLD[0], HOLD[2]]
-    found = explore(crdt.cluster(3, server=crdt.operations.SetReplica, clients=2), requests=requests, duplicates=1)
+    found = explore(crdt.cluster(3, server=crdt_variants.SetReplica, clients=2), requests=requests, duplicates=1)
     assert found.passed, found
-    found = explore(crdt.cluster(2, server=crdt.operations.SetReplica, clients=2), requests=requests, losses=1,
+    found = explore(crdt.cluster(2, server=crdt_variants.SetReplica, clients=2), requests=requests, losses=1,
                     timeouts={"gossip": 2})
     assert found.passed, found
 
@@ -292,7 +293,7 @@ def test_a_retry_counts_once():
     schedule = [{"at": 1, "do": "link", "source": source, "target": target, "loss": 0.5, "duplicate": 0.5}
                 for source, target in (("c1", "n1"), ("n1", "c1"))]
     schedule += [{"at": 10 + i, "do": "request", "command": "inc 1", "to": "n1"} for i in range(20)]
-    for server in (crdt.GCounterReplica, crdt.operations.CounterReplica):
+    for server in (crdt.GCounterReplica, crdt_variants.CounterReplica):
         trace = simulate(crdt.cluster(2, server=server), seed=3, schedule=schedule, until=60_000)
         assert [last(trace)[node]["value"] for node in ("n1", "n2")] == [20, 20]
         assert all(operation["result"] == "ok" for operation in trace.history)
@@ -339,7 +340,7 @@ def test_elements_are_any_text(element):
 
 def test_copy_as_code_makes_the_same_system():
     """The expression that a lab shows, in a namespace with the imports that it names."""
-    for system in (crdt.cluster(2, crdt="sequence", clients=2), crdt.cluster(3, server=crdt.operations.SetReplica),
+    for system in (crdt.cluster(2, crdt="sequence", clients=2), crdt.cluster(3, server=crdt.operations.Replica),
                    crdt.cases.stage(crdt="g-counter")):
         scope: dict[str, object] = {}
         exec(system.import_lines, scope)

@@ -10,7 +10,7 @@ from dslab.protocols import crdt
 from tests.fixtures import crdt_variants
 
 OPERATIONS = {cls.payload.kind: cls for cls in (
-    crdt.operations.CounterReplica, crdt.operations.SetReplica, crdt.operations.SequenceReplica)}
+    crdt_variants.CounterReplica, crdt_variants.SetReplica, crdt.operations.SequenceReplica)}
 RIGHT = {**crdt.REPLICAS, **OPERATIONS}
 # variant: the case made for it, what it breaks there, and the first storm that finds it
 FOUND = {

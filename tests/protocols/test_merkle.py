@@ -81,9 +81,8 @@ def test_the_mean_number_of_hashes_is_the_closed_form(errors, depth):
     for _ in range(runs):
         leaves = {merkle.leaf_of(f"{random.random()}", depth) for _ in range(errors)}
         total += merkle.hashes_compared(leaves, depth)
-    assert total / runs == pytest.approx(merkle.expected_hashes(errors, depth), rel=0.02)
-    assert merkle.expected_hashes(1, depth) == 1 + 2 * depth
-    assert merkle.expected_hashes(0, depth) == 1
+    expected = 1 + 2 * sum(2**level * (1 - (1 - 2**-level) ** errors) for level in range(depth))
+    assert total / runs == pytest.approx(expected, rel=0.02)
     assert merkle.hashes_compared([f"{n:0{depth}b}" for n in range(2**depth)], depth) == 2 ** (depth + 1) - 1
 
 

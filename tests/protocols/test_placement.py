@@ -70,7 +70,6 @@ def test_the_ring_wraps_and_arcs_include_their_ends():
 def test_the_next_points_may_stand_on_one_host():
     """S15: one host fails and both copies with it."""
     ring, hosts = [[10, "a1"], [30, "a2"], [50, "b1"]], {"a1": "a", "a2": "a", "b1": "b"}
-    assert placement.next_points(ring, 5, 2) == ["a1", "a2"]
     assert placement.keepers(ring, 5, 2, hosts) == ["a1", "b1"]
     assert placement.keepers(ring, 5, 3, hosts) == ["a1", "b1"], "there are two hosts only"
 

@@ -14,7 +14,8 @@ import pytest
 from dslab import DslabError, Threads, check_repeatable, explore, explore_threads, show_counterexample, simulate
 from dslab.check.explorer.cycles import fair_cycle, once_round
 from dslab.protocols import shared_memory
-from dslab.protocols.shared_memory import add, add_with_lock, critical, in_order, left_fork_first, lock_users, table
+from dslab.protocols.shared_memory import add, add_with_lock, critical, in_order, lock_users, table
+from tests.fixtures.shared_memory_variants import left_fork_first
 
 RANDOM = runpy.run_path(str(Path(__file__).with_name("random_threads.py")))
 WANT, YIELD = 'memory["wants", me] = True', 'memory["turn"] = 1 - me'
@@ -121,7 +122,7 @@ def test_a_schedule_or_the_seed_chooses_the_order():
 @pytest.mark.parametrize("make", [lambda: table(left_fork_first, 4, [0, 1]), lambda: shared_memory.two_threads(add),
                                   lambda: Threads({"x": 0}, t1=[add, (add,)], t2=add_with_lock, alone="add")])
 def test_copied_code_gives_the_same_run_even_after_a_search(make):
-    system, names = make(), {}
+    system, names = make(), {"left_fork_first": left_fork_first}
     explore(system, timeouts=None)
     check_repeatable(system, seed=3, until=300)
     exec(system.import_lines, names)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -16,8 +15,7 @@ import pytest
 
 from dslab.commands.components import find
 from dslab.live.keeper import Keeper, ServiceError
-from dslab.protocols import raft
-from dslab.services.etcd import NoAnswerError, compare_downtime, etcd, probe
+from dslab.services.etcd import NoAnswerError, etcd, probe
 
 pytestmark = pytest.mark.slow
 
@@ -112,17 +110,6 @@ def test_without_a_majority_nothing_is_answered(cluster):
     assert cluster.get("x") in ("before", "lost")  # no answer is no promise
 
 
-@pytest.mark.needs("etcd")
-def test_downtimes_stand_beside_the_simulators():
-    """Each row says what it is."""
-    system = raft.cluster(3, heartbeat=50, election_timeout=(500, 1000))
-    downtimes = compare_downtime(system, kills=2, trials=50)
-    assert list(downtimes.times) == [f"etcd {probe().version}", "simulator"]
-    assert [len(times) for times in downtimes.times.values()] == [2, 50]
-    assert min(downtimes.times["simulator"]) > 450 and all(min(times) > 0 for times in downtimes.times.values())
-    assert "heartbeat 50 ms, election timeout 500 to 1000 ms" in downtimes.note
-
-
 @pytest.fixture
 def no_etcd(monkeypatch, tmp_path):
     """A machine on which etcd is not installed."""
@@ -132,14 +119,9 @@ def no_etcd(monkeypatch, tmp_path):
 
 
 def test_where_it_is_not_installed_one_sentence_says_how_to_get_it(no_etcd):
-    """The notebook shows the simulator's times and the notice."""
     words = r"^etcd is not installed; get it from .*apt-get install etcd-server"
     with pytest.raises(ServiceError, match=words), etcd():
         pass
-    downtimes = compare_downtime(raft.cluster(3), trials=3)
-    assert list(downtimes.times) == ["simulator"] and len(downtimes.times["simulator"]) == 3
-    last = str(downtimes).splitlines()[-1]
-    assert last.startswith("Nothing was measured: etcd is not installed; get it from etcd.io,")
 
 
 @pytest.mark.parametrize(
@@ -212,8 +194,6 @@ def test_timings_that_etcd_refuses_are_refused_before_it_starts(no_etcd, heartbe
 @pytest.mark.needs("etcd")
 def test_etcd_takes_the_advised_timings_whatever_variables_the_shell_has(monkeypatch, tmp_path):
     """Each of the variables would end a member."""
-    with pytest.raises(ServiceError, match=re.escape("use heartbeat=75, election_timeout=(375, 750)")):
-        compare_downtime(raft.cluster(3), trials=1)
     monkeypatch.setenv("ETCD_INITIAL_CLUSTER_STATE", "existing")
     monkeypatch.setenv("ETCD_CONFIG_FILE", str(tmp_path / "missing.yml"))
     with etcd(1, heartbeat=75, election_timeout=375) as alone:

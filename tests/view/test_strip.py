@@ -12,10 +12,11 @@ from dslab.sim import ScheduleError
 from dslab.sim.threads import in_order
 from dslab.view.words import plain_text
 from dslab.widgets.predict import Prediction
+from tests.fixtures.shared_memory_variants import left_fork_first
 
 ADDERS = shared_memory.two_threads(shared_memory.add)
 LOCKED = shared_memory.two_threads(shared_memory.add_with_lock)
-TABLE = shared_memory.table(shared_memory.left_fork_first, seats=5)
+TABLE = shared_memory.table(left_fork_first, seats=5)
 IN_TURN = in_order(*["t1", "t2"] * 3)
 
 

@@ -14,7 +14,6 @@ import dslab
 import dslab.protocols
 from dslab import Lab
 from dslab.check.consistency.properties import linearizable
-from dslab.check.consistency.weaker import agreeing
 from dslab.protocols import quorum
 from dslab.protocols.raft.properties import election_safety
 from dslab.sim import System
@@ -76,11 +75,11 @@ def test_properties_of_ours_are_in_the_code_and_ones_own_are_not() -> None:
     def mine(world: Any) -> None:
         """Nothing is asked."""
 
-    given = [linearizable("key-value", initial="0"), agreeing(50), election_safety, mine]
+    given = [linearizable("key-value", initial="0"), election_safety, mine]
     lab = Lab(quorum.cluster(3, clients=2), seed=3, until=50, properties=given)
     names: dict[str, Any] = {}
     exec(lab.code(), names)
     again, listed = names["lab"], [prop["title"] for prop in lab.spec["properties"]]
-    assert 'properties=[linearizable("key-value", initial="0"), agreeing(50, model="register"), ' in lab.code()
+    assert 'properties=[linearizable("key-value", initial="0"), ' in lab.code()
     assert again.digest() == lab.digest() and again.code() == lab.code()
     assert [prop["title"] for prop in again.spec["properties"]] == [title for title in listed if title != "Mine"]

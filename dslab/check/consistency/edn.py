@@ -160,12 +160,3 @@ class Edn:
 def _unescaped(found: re.Match[str]) -> str:
     sign = found[1]
     return chr(int(sign[1:], 16)) if sign[0] == "u" and len(sign) == 5 else ESCAPES.get(sign, sign)
-
-
-def read_edn(text: str) -> Any:
-    """The first value in a text.
-
-    Raises:
-        HistoryError: it is not EDN; says on which line.
-    """
-    return Edn(text).value()

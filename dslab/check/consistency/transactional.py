@@ -16,7 +16,7 @@ from dslab.sim.collector import uncollected
 from .dependencies import cycles, list_edges, order_edges, register_edges
 from .history import FAILED, LEGAL, OK, UNKNOWN, VIOLATION, HistoryError, HistoryVerdict, Operation, told
 from .isolation import LARGEST, LONG, Searched, fits
-from .levels import LEVELS, forbidden, implied, level_named, ruled_out, strongest
+from .levels import LEVELS, forbidden, implied, level_named, ruled_out
 from .mending import ends_of
 from .ordering import Budget, OutOfBudget, allowed
 from .transactions import KINDS, Anomaly, Transaction, Writers, dirty, list_orders, lost_updates, transactions
@@ -157,12 +157,6 @@ def satisfied(operations: Sequence[Operation], model: str = "list-append",
               steps: int | None = None) -> tuple[str, ...]:
     """All levels that the history keeps for certain."""
     return tuple(level for level in LEVELS if check(operations, model, level, steps).verdict == LEGAL)
-
-
-def strongest_levels(operations: Sequence[Operation], model: str = "list-append",
-                     steps: int | None = None) -> tuple[str, ...]:
-    """The strongest levels that the history keeps."""
-    return strongest(satisfied(operations, model, steps))
 
 
 def judged(operations: Sequence[Operation], kind: str, name: str, steps: int | None = None) -> HistoryVerdict:

@@ -120,13 +120,3 @@ def hashes_compared(leaves, depth):
         depth: the number of levels below the root.
     """
     return 1 + 2 * len({leaf[:level] for leaf in leaves for level in range(depth)})
-
-
-def expected_hashes(errors, depth):
-    """The mean of that, where so many keys differ at random: 1 + 2 * sum of 2**l (1 - (1 - 2**-l)**errors).
-
-    Args:
-        errors: how many keys differ, 0 or more.
-        depth: levels below the root.
-    """
-    return 1 + 2 * sum(2**level * (1 - (1 - 2**-level) ** errors) for level in range(depth))

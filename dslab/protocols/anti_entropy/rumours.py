@@ -125,15 +125,3 @@ class Pull(Push):
     def on_ask_rumours(self, sender, m):
         if self.hot:
             self.tell(sender)
-
-
-class BlindCoin(Push):
-    """Tosses a coin after each contact, whatever the other knew."""
-
-    feedback = counter = False
-
-
-class BlindCounter(Push):
-    """Tells k sites, whatever they knew."""
-
-    feedback = False

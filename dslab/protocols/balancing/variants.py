@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dslab.sim import message
 
-from .protocol import USERS, Balancer, Reply, Request, Server
+from .protocol import Balancer, Request, Server
 
 
 class InTurn(Balancer):
@@ -20,28 +20,6 @@ class InTurn(Balancer):
         pool = self.pool()
         self.turn = (self.turn + 1) % max(1, len(pool))
         return pool[self.turn:] + pool[:self.turn]
-
-
-class CommonQueue(InTurn):
-    """Keeps requests until a server is idle, as HAProxy does with `maxconn 1`."""
-
-    def on_start(self) -> None:
-        super().on_start()
-        self.queue: list[Request] = []
-
-    def pool(self) -> list[str]:
-        return [server for server in self.servers if not self.unfinished[server]]
-
-    def on_request(self, sender: str, m: Request) -> None:
-        if self.pool():
-            super().on_request(sender, m)
-        else:
-            self.queue.append(m)
-
-    def on_reply(self, sender: str, m: Reply) -> None:
-        super().on_reply(sender, m)
-        if self.queue:
-            self.on_request(USERS, self.queue.pop(0))
 
 
 @message

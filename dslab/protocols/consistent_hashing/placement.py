@@ -102,9 +102,3 @@ def unwrapped(ring, position):
 def after(ring, position):
     """S13: the first point after a position, so that a key at a point goes to the next one."""
     return ring[bisect_left(ring, [position + 1, ""]) % len(ring)][1]
-
-
-def next_points(ring, position, copies, hosts=None):
-    """S15: the next points, whoever's they are and wherever they stand."""
-    at = first_at(ring, position)
-    return [ring[(at + i) % len(ring)][1] for i in range(copies)]

@@ -158,16 +158,6 @@ class Replica(crdt.Requested):
                 self.send(sender, one)
 
 
-class CounterReplica(Replica):
-    """Counts, by operations."""
-
-    payload = OpCounter()
-
-
-class SetReplica(Replica):
-    """Holds a set, by operations."""
-
-
 class SequenceReplica(Replica):
     """Holds a sequence, by operations."""
 

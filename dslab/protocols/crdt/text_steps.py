@@ -78,14 +78,6 @@ SITUATIONS = (
 )
 
 
-def random_situation(seed: int) -> tuple[Any, ...]:
-    """Three replicas have edited a word at the same time."""
-    random = Random(f"text/{seed}")
-    typed = [(replica, [(random.randrange(5), random.choice(["", "", *"abcdefg"])) for _ in range(7)])
-             for replica in random.sample(["n1", "n2", "n3"], 3)]
-    return _situation("Three people have edited a word at the same time.", _merged("draft", *typed))
-
-
 def _draw_table(random: Random) -> tuple[list[Row]]:
     """Lets up to three laptops type, each of which sometimes catches up with the others."""
     seen: dict[str, list[tuple[int, str]]] = {"n1": [], "n2": [], "n3": []}

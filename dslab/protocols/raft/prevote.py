@@ -6,7 +6,7 @@ Source: D. Ongaro, "Consensus: Bridging Theory and Practice", Stanford 2014, sec
 from __future__ import annotations
 
 from dslab.protocols.argument_checks import checks_arguments
-from dslab.sim import message, title, violation
+from dslab.sim import message
 
 from . import protocol as raft
 from .properties import ALWAYS, SERVICE
@@ -84,26 +84,6 @@ class Server(Attentive):
             super().on_election_timeout()
         else:
             super().become_leader()
-
-
-@title("A followed leader stays")
-def leader_stays(world):
-    """While a majority follows a leader, no server starts an election."""
-    server = world.changed
-    if server is None or not hasattr(server, "role"):
-        return None
-    before = world.memory.get(server.id, 0)
-    world.memory[server.id] = server.term
-    if server.role == "candidate" and server.term > before:
-        for leader in world.servers:
-            if leader is not server and leader.status == "up" and leader.role == "leader":
-                led = [s for s in world.servers if s.status == "up" and s.leader == leader.id and s.term == leader.term]
-                if len(led) > len(world.servers) // 2:
-                    return violation(f"{server.id} starts an election in term {server.term} while {len(led)} of "
-                                     f"{len(world.servers)} servers still recognise {leader.id} as "
-                                     "leader", nodes=[server.id, leader.id],
-                                     expected=f"{leader.id} remains leader", found=f"term {server.term}")
-    return None
 
 
 @checks_arguments

@@ -80,13 +80,6 @@ def lock_users(enter: Function, leave: Function, rounds: Sequence[int] = (1, 1))
 
 # ---- the dining philosophers
 
-def left_fork_first(memory, me, left, right):
-    """If all take their left fork at once, nobody gets a right one."""
-    with memory.lock("fork", left):
-        with memory.lock("fork", right):
-            memory["fed", me] = True
-
-
 def _eating(world: World) -> dict[str, str]:
     """{philosopher: the cell that it changes in its next step}."""
     return {name: thread["next"][1] for name, thread in world.servers[0].threads.items()

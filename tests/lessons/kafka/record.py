@@ -19,7 +19,6 @@ from tests.lessons.kafka.applications import SOURCE
 CHOICES = {
     "late_request": [{"idempotence": False}, {"idempotence": True}],
     "slow_reply": [{"idempotence": False}, {"idempotence": True}],
-    "lonely_leader": [{}],
     "crash_the_leader": [{"acks": "all"}, {"acks": 1}],
     "outdated_copy": [{"unclean": True}, {"unclean": False}],
     "crash_in_a_transaction": [{}],
@@ -27,8 +26,7 @@ CHOICES = {
 
 
 def steps_of_the_notebook():
-    found = {"lonely_leader": lessons.lonely_leader}  # released notebooks show it
-    found["crash_the_leader"] = lessons.crash_the_leader  # the slides show it
+    found = {"crash_the_leader": lessons.crash_the_leader}  # the slides show it
     names = {"lessons": lessons, "send": lessons.send, "Prediction": dict}
     for cell in SOURCE.cells:
         if cell.kind == "code" and not cell.tags:
