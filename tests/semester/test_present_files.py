@@ -256,6 +256,18 @@ def test_a_member_whom_owners_leaves_out_of_the_groups_upload_is_not_held():
     assert totals() == {"a": 100, "b": 100, "c": 50, "d": 0}
 
 
+def test_a_groups_upload_still_counts_for_the_others_if_one_members_own_file_is_chosen():
+    in_groups("Owls", "Owls", "Bats", "Bats")
+    write("mail/a.ipynb", HALF)
+    week("mail")
+    (row,) = rows("lab")
+    decide("lab", "attempt", re.search(r"attempt ([a-z]{6}) \(a\)", row["evidence"])[1])
+    week("mail")
+    assert totals() == {"a": 50, "b": 100, "c": 0, "d": 0}
+    (page,) = Path("lab/students").glob("Owls*")
+    assert "does not count" not in text_of(page) and "If a member's points differ" in text_of(page)
+
+
 def test_the_row_says_that_choosing_an_attempt_also_chooses_its_earlier_time():
     moodle(("a", 9, FULL), B)
     moodle(("a", 13, FULL), B)

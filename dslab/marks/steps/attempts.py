@@ -52,6 +52,10 @@ def choose_attempts(
             counted[row] = chosen = _choose(row, graded, matching, rules.best, log)
             others = {other["name"] for other in graded} | set(names).difference(candidates)
             replaced |= dict.fromkeys(others - {chosen["name"]}, chosen["name"])
+    # One member's own file does not replace a team's hand-in for the other members.
+    shared = replaced.keys() & {hand_in["name"] for hand_in in counted.values()}
+    hand_ins = {**hand_ins, **{name: hand_ins[name] | {"members_differ": True} for name in shared}}
+    replaced = {name: other for name, other in replaced.items() if name not in shared}
     undecided = {name: hand_in for name, hand_in in hand_ins.items() if name not in replaced}
     replaced |= _set_aside_ungraded(undecided, counted, matching, log)
     replaced |= dict.fromkeys(matching.ignored, "")
