@@ -18,6 +18,7 @@ is shown whose fields all have a value; None, False and an empty text, list or d
     {state=held?}       writes nothing, but needs this value
     [crown], [lock]     in a caption: the node leads, or holds a lock
 
+In a dict, keys that are whole numbers come first, in ascending order. The others follow as they were added.
 In little room, a caption keeps only one of its parts between commas: the first if it has an emblem, else the last.
 A caption takes the place of the values that stand under a node without `shown_as`, unless it is only an emblem.
 A message without a label shows the name of its type. The label "" makes it a faint dot, like a heartbeat.

@@ -9,6 +9,8 @@ from functools import lru_cache
 from typing import Any, NamedTuple
 
 FIELD = re.compile(r"\{([#^<~]?)((?:\.-1|\.~|[\w.*$])+)(?:/([ =:]))?(?: of (\w+))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
+INDEX = re.compile("0|[1-9][0-9]{0,9}")
+HIGHEST_INDEX = 2**32 - 2  # JavaScript treats a higher number like any other key
 BALLOT = re.compile(r"(ballot|promised)$")
 
 
@@ -64,7 +66,7 @@ def _field_text(field: Field, values: Mapping[str, Any]) -> str | None:
     if separator:
         value = value.partition(separator)[2] if isinstance(value, str) else None
     if held:
-        value = [key for key, item in value.items() if _written(item) == held] if isinstance(value, dict) else None
+        value = [key for key in _keys(value) if _written(value[key]) == held] if isinstance(value, dict) else None
     if measure:
         value = _measured(value, measure)
     if wanted is not None:
@@ -91,7 +93,7 @@ def _measured(value: Any, measure: str) -> Any:
 def _quorum(heard: object, need: object) -> str | None:
     if not heard or not isinstance(heard, (list, dict)) or type(need) is not int:
         return None
-    counted = list(heard)[:need]
+    counted = (heard if isinstance(heard, list) else _keys(heard))[:need]
     return f"{len(counted)} of {need}: {_written(counted)}"
 
 
@@ -107,14 +109,20 @@ def _part(value: Any, path: list[str]) -> Any:
             is_inside = bool(value) if step == "-1" else step.isdecimal() and int(step) < len(value)
             value = value[int(step)] if is_inside else None
         elif isinstance(value, dict):
-            value = next(reversed(value.values()), None) if step == "-1" else value.get(step)
+            value = value[_keys(value)[-1]] if value and step == "-1" else value.get(step)
         else:
             value = value.get(step) if isinstance(value, Mapping) else None
     return value
 
 
+def _keys(table: dict[Any, Any]) -> list[Any]:
+    """Returns the keys in the only order that a browser can keep: whole numbers ascending, then the others as added."""
+    numbers = [key for key in table if INDEX.fullmatch(str(key)) and int(key) <= HIGHEST_INDEX]
+    return list(dict.fromkeys([*sorted(numbers, key=int), *table]))
+
+
 def _last_open(operations: Any) -> Any:
-    newest_first = reversed(operations.values()) if isinstance(operations, dict) else ()
+    newest_first = map(operations.get, reversed(_keys(operations))) if isinstance(operations, dict) else ()
     return next((operation for operation in newest_first if _part(operation, ["state"]) == "going"), None)
 
 
@@ -132,5 +140,5 @@ def _written(value: Any) -> str:
     if isinstance(value, dict):
         if "command" in value:
             return "no-op" if value["command"] is None else _written(value["command"])
-        return str(value.get("@") or ", ".join(f"{key}={_written(item)}" for key, item in value.items()))
+        return str(value.get("@") or ", ".join(f"{key}={_written(value[key])}" for key in _keys(value)))
     return f"{value:.15g}" if isinstance(value, float) else str(value)
