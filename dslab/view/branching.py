@@ -54,5 +54,5 @@ def announce(
         lowered = headline if headline[1:2].isdigit() else headline[0].lower() + headline[1:]
         named = f"In branch {branch}, {lowered}"
         without_term = re.sub(r"(, the \w+) in [^,]+,", r"\1,", named)
-        told[event] = say((named, without_term, headline), reason)
+        told[event] = say((named, without_term, headline), reason, says[event].kind)
     return told

@@ -92,17 +92,18 @@ def units_at(marks: Sequence[Sequence[float]], moment: float) -> float:
 
 
 def _placed(op: Mapping[str, Any], lanes: list[str], marks: list[list[float]], several: bool) -> dict[str, Any]:
-    short, says = operation_words(op, several)
+    short, does = operation_words(op, several)
     # what may still happen has no end: its answer never came, or nobody knows whether it took effect
     end = None if op["completed"] is None or op["status"] == OPEN else units_at(marks, op["completed"])
     asked = {}
     if end is not None and op.get("events"):  # what is known of it before it is answered
-        asked = dict(zip(("asked", "asks"), operation_words({**op, "status": GOING}, several), strict=True))
-        asked["asks"] = f"{op['process']} {asked['asks']}"
+        label, tries = operation_words({**op, "status": GOING}, several)
+        asked = {"asked": label, "tries": f"{op['process']} {tries}", "asks": f"{op['process']} {tries}{TOLD[GOING]}"}
     return {
         "lane": lanes.index(str(op["process"])),
         "label": short,
-        "says": f"{op['process']} {says}",
+        "does": f"{op['process']} {does}",
+        "says": f"{op['process']} {does}{TOLD.get(op['status'], '')}",
         "from": units_at(marks, op["invoked"]),
         "to": end,
         "status": op["status"],
@@ -148,7 +149,7 @@ def operation_words(op: Mapping[str, Any], several: bool = True) -> tuple[str, s
         short = says = " ".join(word for word in (do, name, "" if argument is None else told) if word)
         if ok and result is not None:
             short, says = f"{short}: {answer}", f"{says}, returning {answer}"
-    return shorten(short, 24), says + TOLD.get(op["status"], "")
+    return shorten(short, 24), says
 
 
 def _value(value: Any) -> str:
@@ -204,7 +205,7 @@ def verdict_words(chart: Chart) -> str:
     if chart["verdict"] == "ok":
         if not chart["order"]:
             return f"This history is {name}."
-        listed = "; ".join(f"{k + 1}. {ops[i]['says'].split(';')[0]}" for k, i in enumerate(chart["order"]))
+        listed = "; ".join(f"{k + 1}. {ops[i]['does']}" for k, i in enumerate(chart["order"]))
         return f"This history is {name}, in this order: {listed}."
     why = chart["why"]
     if chart["verdict"] == "violation":

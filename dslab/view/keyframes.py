@@ -8,7 +8,7 @@ from typing import Any
 from dslab.sim.verbs import VERB_OF_EVENT
 
 from .scene import Reading
-from .words import Said
+from .words import Kind, Said
 
 FRAMES, FRAMES_OF_MANY, MANY = 6, 4, 9      # a picture of many servers has many marks, so there are fewer
 OTHERS = frozenset({"invoke", "complete", "deliver", "timer"})
@@ -41,6 +41,9 @@ def key_frames(
         for rank, event in enumerate(found):
             weight[event] = max(weight.get(event, 0), worth if rank == 0 else least)
 
+    def of_kind(*kinds: Kind) -> list[int]:
+        return [event for event, said in says.items() if said.kind in kinds]
+
     told = list(says)
     add(also, 9, 8)
     add(broken, 8, 3)
@@ -48,17 +51,17 @@ def key_frames(
         add([broken[0] - 1], 6)                           # how it was before
     add(after or elected, 7, 3)
     add(after[::-1], 6)
-    add([e for e in told if " discards " in says[e][0]], 6)
-    add([e for e in told if " both believe they are leader" in says[e][0]], 5)
-    found = [e for e in told if says[e][0].startswith("Lookup done: ")]
+    add(of_kind(Kind.DISCARD), 6)
+    add(of_kind(Kind.TWO_LEADERS), 5)
+    found = of_kind(Kind.LOOKUP)
     add(found[::-1] if not broken else found, 5, 2)
-    add([e for e in told if " move from " in says[e][0] or " moves from " in says[e][0]], 5, 2)
-    add([e for e in told if says[e][0].startswith(("The printer prints ", "The call ends with "))], 5, 5)
+    add(of_kind(Kind.HANDOVER), 5, 2)
+    add(of_kind(Kind.PRINT, Kind.CALL_END), 5, 5)
     for point in (broken[:1], after[:1]):
         add([c["event"] for c in facts["commits"] if not point or c["event"] > point[0]], 5)
     if after:
         start = broken[0] if broken else -1
-        votes = [e for e in told if start < e < after[0] and " votes for term" in says[e][0]]
+        votes = [e for e in of_kind(Kind.VOTE_COUNT) if start < e < after[0]]
         add(votes[::-1], 4)
     add([e for e in faults if events[e].kind in MENDS], 4)
     add([told[0], told[-1]] if told else [], 1)

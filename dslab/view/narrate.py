@@ -26,7 +26,7 @@ from .sentences.threads import tell_step
 from .sentences.topics import tellers_for
 from .story.draft import ODD_STATE, Draft
 from .story.general import GENERAL
-from .words import HEADLINE, REASON, Said, in_words, number_word, say, shorten
+from .words import HEADLINE, REASON, Kind, Said, in_words, number_word, say, shorten
 
 
 def narrate(reading: Reading) -> dict[int, Said]:
@@ -80,7 +80,7 @@ class Narrator:
             if said is SILENT:
                 said = None
             if said is not None:
-                yield event.id, self.facts.note_stopped_sender(event, (said[0], said[1]))
+                yield event.id, self.facts.note_stopped_sender(event, said)
             changes_state = bool(changed or (event.patch and changed_state(event)))
             self.draft.follow(event, said, changes_state)
             if changes_state or event.kind == "restart":
@@ -169,14 +169,15 @@ class Narrator:
         took = "" if asked is None else f" after {(event.time_us - asked) / 1000:.0f} ms"
         if detail["result"] is None:
             return say(f"{event.node} receives an empty result{took}",
-                       "The operation is complete and returns no value.")
+                       "The operation is complete and returns no value.", Kind.RESULT)
         result = str(detail["result"]) if isinstance(detail["result"], bool) else in_words(detail["result"])
         gets = f"{event.node} receives the result `{result}`"
         timed = gets + took if len(gets + took) <= HEADLINE else f"{event.node}'s result is `{result}`{took}"
         bare = f"{event.node} receives its result{took}"
-        said = say((timed, gets, bare), "It stops waiting." if result == "failed" else "The operation is complete.")
+        reason = "It stops waiting." if result == "failed" else "The operation is complete."
+        said = say((timed, gets, bare), reason, Kind.RESULT)
         if said[0] != bare:
             return said
         # The headline has no room for the result, so the story must tell the reason too.
         shown = shorten(result, REASON - len("The result is ."))
-        return turning(say(bare, f"The result is `{shown}`."), GENERAL, why=True)
+        return turning(said.with_reason(f"The result is `{shown}`."), GENERAL, why=True)

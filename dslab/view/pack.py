@@ -15,7 +15,7 @@ from dslab.sim import Event, MessageRecord
 from .gloss import Glosses, message_classes, reply_types
 from .scene import Reading
 from .tallies import tallies_of
-from .words import Said
+from .words import Rank, Said
 
 LONG_LIST = 32  # items
 
@@ -84,6 +84,7 @@ def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, 
         "strings": strings.items,
         "payloads": payloads.items,
         "says": sentences.items,
+        "ranks": _ranks(told, first),
     }
     if tallies := _tallies(reading, quorums or {}, first):
         whole["tallies"] = tallies
@@ -95,7 +96,11 @@ def pack_words(reading: Reading, says: dict[int, Said], first: int = 0) -> bytes
     strings, records = Table(), reading.messages[_first_message(reading, first):]
     glosses = strings.words(list(map(Glosses(reading).of, records)))
     told = list(map(says.get, range(first, len(reading.events))))
-    return _json({"says": told, "g": glosses, "strings": strings.items})
+    return _json({"says": told, "ranks": _ranks(says, first), "g": glosses, "strings": strings.items})
+
+
+def _ranks(says: dict[int, Said], first: int) -> dict[int, Rank]:
+    return {event: said.rank for event, said in says.items() if event >= first and said.rank != Rank.ORDINARY}
 
 
 def _tallies(reading: Reading, quorums: Mapping[str, int], first: int) -> dict[int, list[dict[str, Any]]]:

@@ -255,9 +255,14 @@ class Scene:
 
     def condition(self, node: str) -> str | None:
         """Says why a node does not run, as in "n3 is down"; None if it runs, or if there is no such node."""
-        if node not in self.nodes or (status := self.nodes[node].status) == "up":
+        if node not in self.nodes or self.nodes[node].status == "up":
             return None
-        return f"{node} is " + {"crashed": "down", "absent": "offline"}.get(status, status)
+        return f"{node} is {self.status_word(node)}"
+
+    def status_word(self, node: str) -> str:
+        """Returns a node's status as a sentence has it, such as "down"."""
+        status = self.nodes[node].status
+        return {"crashed": "down", "absent": "offline", "up": "running"}.get(status, status)
 
     def obstacle(self, source: str, target: str) -> str | None:
         """Says why a message that is sent now would not be handled, as in "n1 cannot reach n3"; None if it would."""

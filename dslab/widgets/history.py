@@ -419,12 +419,12 @@ def judge_points(chart: Chart, placed: Mapping[str, float]) -> dict[str, Any]:
             }
         state = table["steps"][state][i]
         if state < 0:
-            before = f"After “{_says(ops[order[k - 1]])}”" if k else "At the beginning"
+            before = f"After “{ops[order[k - 1]]['does']}”" if k else "At the beginning"
             value = values[-1] if values else table["states"][0]
             return {
                 **answer,
                 "wrong": i,
-                "text": f"“{_says(ops[i])}” does not fit at position {k + 1}. {before}, the value is {value}.",
+                "text": f"“{ops[i]['does']}” does not fit at position {k + 1}. {before}, the value is {value}.",
             }
         values.append(table["states"][state])
     if not order:
@@ -434,10 +434,6 @@ def judge_points(chart: Chart, placed: Mapping[str, float]) -> dict[str, Any]:
     letters = "".join(ops[i].get("name", "") for i in order)
     named = f'the order "{letters}"' if letters else "this order"
     return {**answer, "done": True, "text": f"That works: {named} explains every result."}
-
-
-def _says(op: Mapping[str, Any]) -> str:
-    return str(op["says"]).split(";")[0]
 
 
 def hidden_order(chart: Chart) -> Chart:

@@ -15,6 +15,7 @@ from dslab.view.keyframes import BREAKS
 from dslab.view.sentences.teller import TurningPoint
 from dslab.view.still.storyboard import Storyboard
 from dslab.view.story.edit import Reader, for_the_browser
+from dslab.view.story.general import TIME_PASSES
 from dslab.view.story.verdicts import tell_violation
 from dslab.view.words import Said
 
@@ -72,7 +73,7 @@ class ObservedRun(Run):
 
     @cached_property
     def says(self) -> dict[int, Said]:
-        return {event: said for event, said in self._replay.says.items() if event < len(self.trace)}
+        return {event: Said(said) for event, said in self._replay.says.items() if event < len(self.trace)}
 
     @cached_property
     def survey(self) -> dict[str, Any]:
@@ -93,8 +94,8 @@ class ObservedRun(Run):
         turns = dict(self._replay.turns)
         for verdict in reader.verdicts:
             if verdict.is_broken:
-                said = self.says.get(verdict.event, ("Time passes", ""))
-                turns[verdict.event] = tell_violation(verdict, said, said[0])
+                said = self.says.get(verdict.event, TIME_PASSES)
+                turns[verdict.event] = tell_violation(verdict, said, said)
         return {"turns": for_the_browser(turns), "situations": list(map(list, self._replay.situations.items()))}
 
 

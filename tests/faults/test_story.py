@@ -14,6 +14,7 @@ from dslab.view.sentences.clients import Clients
 from dslab.view.sentences.teller import turning
 from dslab.view.story.edit import Reader
 from dslab.view.story.verdicts import Decided, tell_violation
+from dslab.view.words import say
 from tests.faults.playground import open_run
 from tests.faults.situations import false_situations
 from tests.faults.stories import story_lines
@@ -122,7 +123,7 @@ def test_like_faults_of_an_instant_are_one_turn_and_set_up_is_minor(verb, each, 
 
 def test_a_step_of_a_stopped_sender_says_so(monkeypatch):
     def tell_turn(teller, event, said):
-        return turning(("n1 answers", "Untold."), "answer") if (event.kind, event.node) == ("deliver", "c1") else None
+        return turning(say("n1 answers", "Untold."), "answer") if (event.kind, event.node) == ("deliver", "c1") else None
 
     monkeypatch.setattr(Clients, "tell_turn", tell_turn)
     lab = Lab(ECHO, schedule=[at(10, "request", command="a"), at(25, "crash", node="n1")])
@@ -231,7 +232,8 @@ def test_verdicts_are_told_without_the_words_of_the_red_sentence():
     ],
 )
 def test_a_failure_keeps_its_cause_and_leaves_its_result_to_the_red_sentence(said, red, left):
-    assert " / ".join(tell_violation(Decided("", "", 0, True, red), said, "bare")) == left
+    turn = tell_violation(Decided("", "", 0, True, red), say(*said), say("bare", ""))
+    assert " / ".join(turn) == left
 
 
 def test_hidden_properties_change_nothing_that_is_sent():

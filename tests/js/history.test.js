@@ -12,7 +12,7 @@ import { render } from "../../dslab/widgets/static/lab.js";
 
 const { document } = new JSDOM("<!doctype html><body></body>").window;
 const op = (lane, label, from, to, extra = {}) => ({
-  lane, label, says: `c${lane + 1} does ${label}`, from, to, status: "ok", key: "x", invoked: from, completed: to, events: [], ...extra,
+  lane, label, does: `c${lane + 1} does ${label}`, says: `c${lane + 1} does ${label}`, from, to, status: "ok", key: "x", invoked: from, completed: to, events: [], ...extra,
 });
 
 // c1 writes 1 and later reads 2; c2 writes 2; c3 reads 1 while both are under way.

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { wordsAt } from "../../dslab/widgets/static/lab/telling.js";
+import { RANK } from "../../dslab/widgets/static/shared/trace.js";
 import { Run } from "./fixture.js";
 import { lab } from "./lab-fixture.js";
 
@@ -139,9 +140,15 @@ test("a compared lab tells the story as long as the other does", () => {
 function leadAfter(turns, { event = turns.length - 1, ...options } = {}) {
   const { situations = [], verdicts = [], playing = 1, calm = true, says = () => null } = options;
   const time = (event) => 100_000 * event;
-  const trace = { n: 99, time, kind: () => "deliver", saidAt: (event) => event, says };
+  const trace = { n: 99, time, kind: () => "deliver", saidAt: (event) => event, says, rank: () => RANK.ordinary };
   const cursor = { event, time_us: time(event) };
-  const told = turns.map(([headline, reason = "", major = false], event) => ({ event, headline, reason, major }));
+  const told = turns.map(([headline, reason = "", major = false, rank], event) => ({
+    event,
+    headline,
+    reason,
+    major,
+    rank,
+  }));
   const branch = { verdicts, story: { turns: told, situations } };
   const store = { branch, trace, cursor, playing, calm, speed: 0.05, telling: { cursor } };
   const words = wordsAt(store, { properties: [{ name: "agreement", title: "Agreement" }] });
@@ -199,7 +206,7 @@ test("below a past violation stands only the part of its situation that is still
 });
 
 test("at a violation, the headline says what the node does, or else which property breaks", () => {
-  const turns = [["p2 receives a3's promise", "a2 reported v.", true]];
+  const turns = [["p2 receives a3's promise", "a2 reported v.", true, RANK.routine]];
   const options = { calm: false, verdicts: [{ name: "agreement", status: "violated", event: 0, time_us: 0 }] };
   assert.equal(leadAfter(turns, { ...options, says: () => ["p2 proposes w", ""] }), "p2 proposes w / a2 reported v.");
   assert.equal(leadAfter(turns, options), "“Agreement” is violated / p2 receives a3's promise. a2 reported v.");

@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from dslab.view.history import history_chart, history_words, operation_words, points_of, units_at
+from dslab.view.history import TOLD, history_chart, history_words, operation_words, points_of, units_at
 from dslab.view.still.historypicture import history_picture
 
 
@@ -105,7 +105,9 @@ def test_every_order_that_real_time_allows_gets_moments_inside_the_intervals_and
 )
 def test_an_operation_in_a_bar_and_in_a_sentence(item, short, says):
     """The same facts, short and long."""
-    assert operation_words(item) == (short, says)
+    (bar,) = history_chart([item, op("other", "read", None, None, 8, 9, key="z")], {})["operations"][:1]
+    assert (bar["label"], bar["says"]) == (short, f"{item['process']} {says}")
+    assert bar["says"] == bar["does"] + TOLD.get(item["status"], "")
 
 
 def test_with_one_key_its_name_is_left_out():

@@ -187,7 +187,7 @@ def test_a_branch_says_what_made_it() -> None:
     reading = read(simulate(raft.cluster(5), seed=7, schedule=schedule, until=2000))
     says = narrate(reading)
     crash = next(e.id for e in reading.events if e.kind == "crash")
-    won = next(event for event, (headline, _) in says.items() if event > crash and "wins" in headline)
+    won = next(event for event, said in says.items() if event > crash and said.kind == "wins")
     told = announce(says, reading, "B", "A", crash, schedule[0], [won])
     assert told[crash] == (
         "In branch B, n1, the leader, crashes",

@@ -11,7 +11,7 @@ from dslab.view import narrate, read, storyboard
 from dslab.view.scene import scene_at
 from dslab.view.sentences.rings import bits_of, distance, key_text, lookups_of, positions_of
 from dslab.view.still.ringpicture import ring
-from dslab.view.words import plain_text
+from dslab.view.words import Kind, plain_text, say
 
 SCHEDULE = [
     *({"at": 100 + 30 * i, "do": "request", "command": f"k{i}={i}"} for i in range(8)),
@@ -30,7 +30,7 @@ def reading():
 
 @pytest.fixture(scope="module")
 def says(reading):
-    return {event: tuple(map(plain_text, said)) for event, said in narrate(reading).items()}
+    return {event: say(*map(plain_text, said), said.kind) for event, said in narrate(reading).items()}
 
 
 def test_each_hop_is_told_with_what_is_left(reading, says):
@@ -71,8 +71,8 @@ def test_a_hop_is_told_with_its_rule():
 
 
 def test_who_is_found_is_the_owner(reading, says):
-    found = [(event, *re.fullmatch(r"Lookup done: (n\d+) owns key (\d+)", headline).groups())
-             for event, (headline, _) in says.items() if "Lookup done" in headline]
+    found = [(event, *re.fullmatch(r"Lookup done: (n\d+) owns key (\d+)", said[0]).groups())
+             for event, said in says.items() if said.kind == Kind.LOOKUP]
     assert len(found) >= 5
     for event, owner, key in found:
         scene = scene_at(reading, event)
@@ -92,8 +92,8 @@ def test_members_come_and_go_in_words(says):
 
 @pytest.mark.slow
 def test_moved_keys_are_those_that_somebody_else_had(reading, says):
-    moved = [(event, re.search(r"moves? from (n\d+) to (n\d+)", headline)) for event, (headline, _) in says.items()]
-    moved = [(event, match) for event, match in moved if match]
+    moved = [(event, re.search(r"moves? from (n\d+) to (n\d+)", said[0]))
+             for event, said in says.items() if said.kind == Kind.HANDOVER]
     assert moved
     for event, match in moved:
         earlier = [scene_at(reading, e).nodes[match[1]].fields.get("keys") for e in range(0, event, 7)]
@@ -102,7 +102,7 @@ def test_moved_keys_are_those_that_somebody_else_had(reading, says):
 
 
 def test_upkeep_that_changes_nothing_is_not_told(says):
-    assert not [headline for headline, _ in says.values() if re.search("receives(?! the result)", headline)]
+    assert not [said for said in says.values() if said.kind == Kind.ARRIVAL]
 
 
 @pytest.mark.parametrize(("fault", "sentence"), [

@@ -122,8 +122,8 @@ def test_raft_tallies_are_what_the_servers_counted(base):
         refused = {note[2:] for note in notes if note[1] == "refuses"}
         assert decisions(tallies) == [note for note in notes if note[1] != "refuses"]
         for event, tally in tallies:
-            assert {(event.node, tally.about, refusal) for refusal in tally.refusals} <= refused
-            reasons |= {refusal.split()[1] for refusal in tally.refusals}
+            assert {(event.node, tally.about, " ".join(refusal)) for refusal in tally.refusals} <= refused
+            reasons |= {refusal.reason.split()[0] for refusal in tally.refusals}
             if tally.noun == "votes":
                 votes = [
                     m
@@ -132,7 +132,7 @@ def test_raft_tallies_are_what_the_servers_counted(base):
                 ]
                 granted = {m.source for m in votes if m.fields["granted"] and f"term {m.fields['term']}" == tally.about}
                 assert set(tally.counted) == {event.node, *granted}
-                assert {refusal.split()[0] for refusal in tally.refusals} <= {m.source for m in votes} - granted
+                assert {refusal.server for refusal in tally.refusals} <= {m.source for m in votes} - granted
     assert reasons >= {"voted", "had"}
 
 
@@ -196,7 +196,10 @@ def test_the_number_needed_is_left_out_once_a_server_ignores_its_quorum():
 
 def test_a_refusal_that_no_rule_explains_gets_no_reason():
     _, tallies = shown(raft.variants.voting(lambda server, candidate, request: False, 3), 7, [], until=400)
-    assert sorted([tally for event, tally in tallies if event.node == "n1"][2].refusals) == ["n2 refused", "n3 refused"]
+    assert sorted([tally for event, tally in tallies if event.node == "n1"][2].refusals) == [
+        ("n2", "refused"),
+        ("n3", "refused"),
+    ]
 
 
 def test_a_candidate_that_is_refused_from_a_newer_term_has_lost():
@@ -205,7 +208,12 @@ def test_a_candidate_that_is_refused_from_a_newer_term_has_lost():
     schedule += [at(30, "heal"), at(30, "crash", node="n3"), at(40, "timeout", node="n1", timer="election")]
     _, tallies = shown(raft.cluster(3), 1, schedule, until=100)
     event, tally = tallies[-1]
-    assert (event.node, tally.status, tally.about, tally.refusals) == ("n1", "lost", "term 1", ("n2 was in term 2",))
+    assert (event.node, tally.status, tally.about, tally.refusals) == (
+        "n1",
+        "lost",
+        "term 1",
+        (("n2", "was in term 2"),),
+    )
 
 
 def test_quorums_that_differ_between_phases_are_not_shown_as_one_number():

@@ -40,7 +40,7 @@ class NoteFilter:
             self._named_timers.pop(step.node, None)
         if step.remark and step.remark not in self._named_timers[step.node] and self.wanted([step.remark]):
             step.drawn_remark = step.remark
-            if not step.remark.startswith("early"):  # that is a fault, and each one counts
+            if not step.is_early:  # that is a fault, and each one counts
                 self._named_timers[step.node].add(step.remark)
         if step.caption:
             step.caption = self.wanted(step.caption)

@@ -85,28 +85,30 @@ def message_phrase(record: MessageRecord, wording: Wording, has_log: bool = Fals
     return one_line(f"{kind} {', '.join(values)}") or "message", False
 
 
-def node_fault(event: Event) -> tuple[str, str]:
-    """Returns the words for a fault of a node, as in `Shown.lane`; two empty texts for any other event."""
+def node_fault(event: Event) -> tuple[str, str, str]:
+    """Returns a node fault's two labels, as in `Shown.lane`, and its clause. Other events have empty labels."""
     detail = event.detail if isinstance(event.detail, dict) else {}
-    if event.kind == "crash" and detail.get("unsent"):
-        unsent = ", ".join(dict.fromkeys(detail["unsent"]))
-        return f"crashes before sending to {unsent}", f"crashed before sending to {unsent}"
-    if event.kind == "restart" and detail.get("disk") is False:
-        return "restarts with an empty disk", "lost its disk"
+    now = afterwards = ""
     if event.kind == "turn_traitor":
         conduct = BEHAVIOURS[detail["behaviour"]]
         if "to" in detail:
             conduct += f" to {', '.join(detail['to'])}"
-        return f"Byzantine: {conduct}", conduct
+        return f"Byzantine: {conduct}", conduct, f"{event.node} becomes Byzantine ({conduct})"
     if event.kind == "skew":
         offset = f" {detail['offset']:+g} ms" if detail["offset"] else ""
         rate = f" ×{detail['rate']:g}" if detail["rate"] != 1 else ""
-        words = f"clock{offset + rate or ' corrected'}"
-        return words, words
-    if verb := NODE_VERBS.get(event.kind):
-        now, afterwards = verb.shown.lane or (verb.happens, verb.happened or verb.happens)
-        return filled(now.removeprefix("{node} "), event), filled(afterwards.removeprefix("{node} "), event)
-    return "", ""
+        error = (offset + rate).strip()
+        label, state = f"clock {error or 'corrected'}", f"skewed ({error})" if error else "corrected"
+        return label, label, f"{event.node}'s clock is {state}"
+    if event.kind == "crash" and detail.get("unsent"):
+        unsent = ", ".join(dict.fromkeys(detail["unsent"]))
+        now, afterwards = f"crashes before sending to {unsent}", f"crashed before sending to {unsent}"
+    elif event.kind == "restart" and detail.get("disk") is False:
+        now, afterwards = "restarts with an empty disk", "lost its disk"
+    elif verb := NODE_VERBS.get(event.kind):
+        texts = verb.shown.lane or (verb.happens, verb.happened or verb.happens)
+        now, afterwards = (filled(text.removeprefix("{node} "), event) for text in texts)
+    return now, afterwards, f"{event.node} is {now}" if event.kind == "turn_loyal" else f"{event.node} {now}"
 
 
 def partition_sides(scene: Scene) -> list[list[str]]:
@@ -116,14 +118,17 @@ def partition_sides(scene: Scene) -> list[list[str]]:
     return [side for side in (*scene.groups, rest) if side]
 
 
-def network_fault(event: Event, scene: Scene) -> str:
-    """Returns the words for a partition, a heal, or a change of one link."""
+def network_fault(event: Event, scene: Scene) -> tuple[str, str]:
+    """Returns the label and the clause for a partition, a heal, or a change of one link."""
     if event.kind == "partition":
-        return "partition: " + " | ".join(map(" ".join, partition_sides(scene)))
+        sides = " | ".join(map(" ".join, partition_sides(scene)))
+        return f"partition: {sides}", f"the network splits into {sides}"
     if event.kind == "heal":
-        return "healed"
+        return "healed", "the network heals"
     link = " → ".join("all" if event.detail[end] == "*" else event.detail[end] for end in ("source", "target"))
     if event.kind == "link":
-        changes = ", ".join(link_changes(event.detail)) or "stays the same"
-        return f"{link} {changes.replace('all messages', 'everything').replace('no messages', 'nothing')}"  # shorter
-    return f"cut {link}" if event.kind == "cut" else f"mended {link}"
+        changes = ", ".join(link_changes(event.detail, brief=True)) or "stays the same"
+        return f"{link} {changes}", f"the link {link} {changes}"
+    if event.kind == "cut":
+        return f"cut {link}", f"the link {link} is cut"
+    return f"mended {link}", f"the link {link} is restored"

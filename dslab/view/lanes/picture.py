@@ -183,37 +183,16 @@ def _name(message: Message) -> str:
     return f"{_quote(message.words)}{f' ({faults})' if faults else ''} from {message.source} to {message.target}"
 
 
-def _fault_clause(step: Step) -> str:
-    """Turns a fault's label, from `phrases`, into a clause."""
-    first, _, rest = step.fault.partition(" ")
-    if step.node is None:
-        clauses = {
-            "partition:": f"the network splits into {rest}",
-            "healed": "the network heals",
-            "cut": f"the link {rest} is cut",
-            "mended": f"the link {rest} is restored",
-        }
-        return clauses.get(first, f"the link {step.fault}")
-    clauses = {
-        "clock": f"{step.node}'s clock is {rest if rest == 'corrected' else f'skewed ({rest})'}",
-        "Byzantine:": f"{step.node} becomes Byzantine ({rest})",
-        "no": f"{step.node} is {step.fault}",
-    }
-    return clauses.get(first, f"{step.node} {step.fault}")
-
-
 def _sentence(step: Step) -> str:
     clauses = []
     if message := step.arrival:
         clauses.append(f"{_name(message)} {'is lost' if message.lost else 'arrives'}")
     if step.fault:
-        clauses.append(_fault_clause(step))
+        clauses.append(step.fault_clause)
     if step.remark:
-        kind, _, timer = step.remark.partition(": ")
-        clauses.append(f"{step.node}'s {timer} timer expires{' early' if kind == 'early timer' else ''}")
+        clauses.append(f"{step.node}'s {step.timer} timer expires{' early' if step.is_early else ''}")
     if news := ", ".join(step.news):
-        result = news.removeprefix("gets ")
-        told = f"now shows {_quote(news)}" if result == news else f"receives {_quote(result)}"
+        told = f"receives {_quote(step.result)}" if step.result else f"now shows {_quote(news)}"
         clauses.append(f"{step.node} {told}")
     clauses += [f"{step.node}'s tally shows {_quote(note)}" for note in (*step.tallies, *step.refusals)]
     return f"At {step.time_us // 1000} ms, {'; '.join(clauses)}" if clauses else ""

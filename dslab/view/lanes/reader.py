@@ -10,7 +10,8 @@ from dslab.sim import Event, MessageRecord, Trace
 from dslab.view.captions import Wording
 from dslab.view.colours import ISLANDS, TERMS
 from dslab.view.scene import STATUS, Reading, Scene, changed_state, ignored, services_of, term_of
-from dslab.view.tallies import Tallies, Tally
+from dslab.view.tallies import Tallies
+from dslab.view.tallies.tally import Tally
 from dslab.view.tints import Tints
 
 from .latencies import TRIGGER_US, Latencies
@@ -138,9 +139,10 @@ class StepReader:
         has_changed = step.news or before != self._states.captions[name]  # an emptied caption is no news
         if event.kind == "deliver" and not has_changed:  # as most events are
             return
-        fault, afterwards = node_fault(event)
+        fault, afterwards, clause = node_fault(event)
         if fault:
             step.fault, step.reminder = one_line(fault), one_line(f"{name} {afterwards}")
+            step.fault_clause = clause
         if event.kind in ("turn_traitor", "turn_loyal"):
             self._conduct[name] = one_line(afterwards) if event.kind == "turn_traitor" else ""
         if has_changed or fault or event.kind == "invoke":
@@ -157,7 +159,8 @@ class StepReader:
             step.spans.append(SpanChange(name, "waits", event.kind == "invoke"))
         step.continues = event.kind == "write"
         if event.kind == "complete":
-            step.news = step.caption = (one_line(f"gets {result_phrase(event.detail['result'])}"),)
+            step.result = one_line(result_phrase(event.detail["result"]))
+            step.news = step.caption = (one_line(f"gets {step.result}"),)
             step.tint = self._arrived_tint
 
     def _note_tally(self, tally: Tally, step: Step) -> None:
@@ -173,7 +176,8 @@ class StepReader:
         self._noted_tallies[node] = tally
         if tally.status == "reached" or (tally.noun == "votes" and tally.counted != noted.counted):
             step.tallies += (one_line(tally.text),)
-        step.refusals += tuple(one_line(f"no: {reason}") for reason in tally.refusals if reason not in noted.refusals)
+        new = [refusal for refusal in tally.refusals if refusal not in noted.refusals]
+        step.refusals += tuple(one_line(f"no: {server} {reason}") for server, reason in new)
 
     def _name_timer(self, event: Event, step: Step, timer: list[int] | None) -> None:
         """Names a timer, unless it only sets a node going and the caption and messages show that."""
@@ -181,13 +185,14 @@ class StepReader:
         is_forced = event.cause is not None and self._events[event.cause].kind == "timeout"
         if step.news and step.flying and (is_forced or set_us == 0):
             return
-        is_early = is_forced and set_us > 0 and due_us - event.time_us < TRIGGER_US
-        step.remark = one_line(f"{'early timer' if is_early else 'timer'}: {event.detail}")
+        step.timer = event.detail
+        step.is_early = is_forced and set_us > 0 and due_us - event.time_us < TRIGGER_US
+        step.remark = one_line(f"{'early timer' if step.is_early else 'timer'}: {event.detail}")
 
     def _change_network(self, event: Event, step: Step) -> None:
         if event.kind == "link" and not self._latencies.change_link(event):
             return
-        step.fault = one_line(network_fault(event, self._scene))
+        step.fault, step.fault_clause = map(one_line, network_fault(event, self._scene))
         if not self._only_slows(event):  # the arrows on such a link say "slow" themselves
             step.reminder = step.fault
         if event.kind in ("partition", "heal"):

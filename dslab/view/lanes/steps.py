@@ -82,8 +82,9 @@ class Step:
         node: the lane on which it happens; None for the network.
         link: the two ends, if it happens to one link.
         arrival: the message that arrives or is lost.
-        fault: such as "crashes" or "cut n1 → n2".
-        remark: such as the name of a timer.
+        fault: such as "crashes" or "cut n1 → n2". `fault_clause` tells it in the picture's text.
+        remark: the note that names the `timer` which has expired. `is_early` says that an action has forced that.
+        result: what a client gets, if its operation ends.
         news: the parts of the node's caption that changed. `tint` is its colour.
         drawn_remark, drawn_news: what the picture shows of these two; see notes.py.
         stays_bold: whether `drawn_news` stays bold after the node's next state.
@@ -103,7 +104,11 @@ class Step:
     link: tuple[str, str] | None = None
     arrival: Message | None = None
     fault: str = ""
+    fault_clause: str = ""
     remark: str = ""
+    timer: str = ""
+    is_early: bool = False
+    result: str = ""
     news: tuple[str, ...] = ()
     drawn_remark: str = ""
     drawn_news: tuple[str, ...] = ()

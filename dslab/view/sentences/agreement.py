@@ -10,7 +10,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import LEADING, NodeScene, Scene, changed_state, index_of
-from ..words import Said, number_word, say, with_pronoun
+from ..words import Kind, Said, number_word, say, with_pronoun
 from .leaders import out_of_reach
 from .teller import Facts, Teller, TurningPoint, turning
 
@@ -59,12 +59,13 @@ class Agreement(Teller):
             return odd
         if not isinstance(said, TurningPoint):
             return None
-        if said.kind == "executes" and (agreed := self._all_executed(self.scene.nodes[event.node])):
+        if said.series == "executes" and (agreed := self._all_executed(self.scene.nodes[event.node])):
             return turning(agreed, "all execute", agreed, major=True, why=True)
         headline, reason = said.told
         if reason:
-            reason = self._cause(event, self.scene.nodes[event.node], said.kind) or reason
-        return said.retold(say(*(REQUEST_ID.sub("", text).replace("`null`", "`no-op`") for text in (headline, reason))))
+            reason = self._cause(event, self.scene.nodes[event.node], said.series) or reason
+        headline, reason = (REQUEST_ID.sub("", text).replace("`null`", "`no-op`") for text in (headline, reason))
+        return said.retold(say(headline, reason, said.kind))
 
     def _learn_quorum(
         self, node: NodeScene, got: MessageRecord | None, slot: dict[str, Any], was: dict[str, Any]
@@ -235,7 +236,7 @@ class Agreement(Teller):
         me, digest, said = node.id, slot["digest"], slot[phase][sender]
         if digest is None:
             return say(f"{me} hears from {sender} about sequence number {number}",
-                       "It is still waiting for the primary's message.")
+                       "It is still waiting for the primary's message.", Kind.CONTACT)
         if said != digest:
             why = "A replica has lied." if self._first_treason < event.id else "A replica is faulty."
             told = say(

@@ -9,8 +9,9 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import LEADING, STATUS, WORLD, NodeScene, changed_state
-from ..words import HEADLINE, Said, counted, fit, in_words, payload, say, shorten, without_none
+from ..words import HEADLINE, Kind, Said, counted, fit, in_words, payload, say, shorten, without_none
 from .leaders import out_of_reach
+from .replicas import is_below
 from .teller import Facts, Teller, turning
 
 FINAL = "From now on, no other value may be chosen."
@@ -79,7 +80,8 @@ class Ballots(Teller):
             ballot = self.reading.messages[event.message].fields.get("ballot")
             is_own = ballot == fields.get("ballot") or is_below(ballot, fields.get("ballot"))
             why = "is a duplicate or has arrived too late" if is_own else f"is for {named(ballot)}"
-            return say(f"{node.id} receives a promise from {sender}", f"It ignores the promise, which {why}.")
+            return say(f"{node.id} receives a promise from {sender}",
+                       f"It ignores the promise, which {why}.", Kind.ARRIVAL)
         return None
 
     def _slot(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -230,7 +232,7 @@ class Ballots(Teller):
                     if node.fields.get(name) != old.get(name)]
             reason = (f"It has forgotten {listed(lost)}." if lost
                       else f"It remembers promising {named(old['promised'])}.")
-            return turning(say(said[0], reason), "fault", event.id, major=True, why=True)
+            return turning(said.with_reason(reason), "fault", event.id, major=True, why=True)
         if event.kind != "deliver":
             return None
         me, fields, got = node.id, node.fields, self.reading.messages[event.message or 0]
@@ -257,7 +259,7 @@ class Ballots(Teller):
     def _why_this_value(self, proposer: NodeScene, promises: dict[str, list[Any]], headline: str) -> Said:
         """Compares a proposal with what the promises have reported."""
         if not promises:
-            return headline, ""
+            return say(headline, "")
         ballot = named(proposer.fields.get("ballot"))
         if not (witness := _highest(promises)):
             self.reports.pop(ballot, None)      # a faulty proposer may use a ballot twice
@@ -397,14 +399,6 @@ def named(ballot: Any) -> str:
     if isinstance(ballot, int) and not isinstance(ballot, bool):
         return f"ballot {{term:{ballot}}}"
     return f"ballot `{brief(ballot)}`"
-
-
-def is_below(ballot: Any, promised: Any) -> bool:
-    """Whether a ballot is lower than a promise; False if the two cannot be compared."""
-    try:
-        return bool(ballot < promised)
-    except TypeError:
-        return False
 
 
 def brief(value: Any) -> str:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from dslab.sim import Event, MessageRecord
 
 from ..scene import changed_state
-from ..words import Said, as_written, say, shorten, unaware
+from ..words import Kind, Said, as_written, say, shorten, unaware
 from .counters import how_often
 from .teller import SILENT, Facts, Teller, TurningPoint, turning
 
@@ -83,7 +83,7 @@ class Calls(Teller):
             headline = f"The call ends with {self._status}"
             if call and status == "UNKNOWN" and status in call.statuses:  # the reader, unlike n1, may see the paper
                 headline = f"The call ends with {self._status}: {'page' if call.printed else 'nothing'} printed"
-            said = say(headline, call.explain(str(status)) if call else "")
+            said = say(headline, call.explain(str(status)) if call else "", Kind.CALL_END)
             return turning(said, "call ends", event.id, major=True, why=status != "OK")
         if event.kind not in ("deliver", "timer") or event.node in self.nodes:
             return None
@@ -92,7 +92,7 @@ class Calls(Teller):
         if self.open_call:
             self.open_call.note(heard, sent)
         if heard and heard.type == "Page":
-            return say(f"The printer prints page {_code(heard.fields['text'])}", "Nothing can undo this.")
+            return say(f"The printer prints page {_code(heard.fields['text'])}", "Nothing can undo this.", Kind.PRINT)
         tell = self._call_stub if event.node in self.stubs else self._call_server
         return tell(event, heard, sent[0] if sent else None)
 
@@ -111,11 +111,12 @@ class Calls(Teller):
         if heard and heard.type == "Request":
             status, table = sent and sent.fields.get("status"), self.scene.nodes[heard.target].state.get("table")
             if status and isinstance(table, dict) and (saved := table.get(_number(heard))):
-                said = say(said[0], f"It finds this id marked {saved} and replies {_code(status)} without printing.")
+                said = said.with_reason(
+                    f"It finds this id marked {saved} and replies {_code(status)} without printing.")
             return turning(said, "gets request", _number(heard), status, why=True)
         if heard is None and sent and sent.type in ("Request", "Reply"):
             if sent.type == "Request" and self.open_call and not self.scene.obstacle(sent.source, sent.target):
-                said = say(said[0], "Its timer has expired, and the call is still open.")
+                said = said.with_reason("Its timer has expired, and the call is still open.")
             return turning(said, f"sends {sent.type}", _number(sent), why=sent.type == "Request")
         if heard and heard.type == "Reply" and self.open_call and _number(heard) not in self.open_call.requests:
             return turning(said, "old reply", major=True, why=True)
@@ -148,7 +149,7 @@ class Calls(Teller):
                            f"The reply is to request {_id(heard)}, which was not sent for this call.")
             return say(f"The stub receives {_code(heard.fields['status'])}",
                        f"This is the reply to request {_id(heard)}. "
-                       f"{'The stub ends the call' if ends else 'The stub does not pass it on'}.")
+                       f"{'The stub ends the call' if ends else 'The stub does not pass it on'}.", Kind.ARRIVAL)
         why = "It does not wait for a reply." if heard else "One of its timers has expired."
         return say("The stub ends the call", why) if ends else None
 
@@ -157,7 +158,7 @@ class Calls(Teller):
             return say(f"{event.node} receives request {_id(heard)}",
                        f"It replies {_code(sent.fields.get('status'))}." if sent else
                        "It records the request as started and will try to print next." if changed_state(event) else
-                       "It has no record of this request on disk, so it will try to print.")
+                       "It has no record of this request on disk, so it will try to print.", Kind.ARRIVAL)
         if sent and sent.type == "Reply":
             return say(f"{event.node} records request {_id(sent)} as done", "It replies `OK`.")
         if sent and (why := self.scene.obstacle(sent.source, sent.target)):

@@ -8,7 +8,7 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import STATUS, WORLD, NodeScene, Scene, changed_state
-from ..words import Said, counted, payload, say
+from ..words import Kind, Said, counted, payload, say
 from .teller import Facts, Teller, turning
 
 CHAIN = ("head", "middle", "tail")
@@ -82,7 +82,7 @@ class Chains(Teller):
             reason = f"But {primary} has not confirmed that {successor} has its data."
         else:
             reason = f"{primary} is silent, and {successor} was its backup. {self.facts.really(node.id, primary)}"
-        return turning(say(said[0], reason), "fails over", gone, successor, major=True, why=True)
+        return turning(said.with_reason(reason), "fails over", gone, successor, major=True, why=True)
 
     def _rerun_at_backup(self, event: Event, backup: NodeScene) -> Said | None:
         """Tells that a backup's store changes for a request that a primary has already answered."""
@@ -161,7 +161,7 @@ class Chains(Teller):
             unconfirmed = "" if self.confirmed == number else " This view is not confirmed."
             stopped = self.scene.condition(str(backup))
             if stopped and self.scene.nodes[primary].status == self.scene.nodes[backup].status:
-                return f"The primary {primary} and its backup {backup} are both {why.split()[-1]}."
+                return f"The primary {primary} and its backup {backup} are both {self.scene.status_word(primary)}."
             return f"{text}, but {why} and {stopped}." if stopped else f"{text}, but {why}.{unconfirmed}"
         why = self.scene.silence(str(primary), str(backup)) if backup else None
         return f"{text}, but {why}." if why else f"{text}."
@@ -244,7 +244,7 @@ class Chains(Teller):
             return turning(said, "copies data", me, why=True)
         if self._got(event) == "Transfer":
             return say(f"{me} receives {self.facts.sender(event)}'s data",
-                       "A primary sends all its data to a new backup.")
+                       "A primary sends all its data to a new backup.", Kind.ARRIVAL)
         return None
 
     def _master(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
@@ -262,7 +262,7 @@ class Chains(Teller):
         silent, me = node.fields.get("silent"), "The master" if "chain" in node.fields else "The view service"
         if why := self.scene.condition(self.facts.sender(event) or ""):
             return say(f"{me} hears from {self.facts.sender(event)}",
-                       f"The message was sent earlier, and {why} now.")
+                       f"The message was sent earlier, and {why} now.", Kind.CONTACT)
         if "silent" not in changed or not isinstance(silent, dict):
             return None
         if event.kind == "deliver":

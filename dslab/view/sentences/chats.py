@@ -8,7 +8,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, any_of, as_written, say, shorten
+from ..words import Kind, Said, any_of, as_written, say, shorten
 from .teller import Facts, Teller, TurningPoint, turning
 
 LOST = "was lost in transit"
@@ -49,22 +49,23 @@ class Chats(Teller):
         headline = (f"{node.id} receives {quoted(text)} from {self.facts.sender(event)}",
                     f"{node.id} receives {quoted(text)}")
         if sent and (why := self.facts.unreached(node.id, [m.target for m in sent])):
-            return say(headline, f"It sends {quoted(sent[0].fields['text'])}, but {why}.")
+            return say(headline, f"It sends {quoted(sent[0].fields['text'])}, but {why}.", Kind.ARRIVAL)
         if sent:
-            return say(headline, f"It sends {quoted(sent[0].fields['text'])} {_way(sent, 'position')}.")
+            return say(headline, f"It sends {quoted(sent[0].fields['text'])} {_way(sent, 'position')}.", Kind.ARRIVAL)
         if text in had:
-            return say(headline, "The window already shows this message.")
+            return say(headline, "The window already shows this message.", Kind.ARRIVAL)
         texts = [other["text"] for other in window]
         if text not in texts:
             return None
         if line.get("answers") not in (None, *texts):
             return turning(say(headline,
-                               f"{node.id}'s window shows {quoted(text)} without {quoted(line['answers'])}."),
+                               f"{node.id}'s window shows {quoted(text)} without {quoted(line['answers'])}.",
+                               Kind.ARRIVAL),
                            "early answer", node.id, major=True)
         place = _upside_down(node.id, text, window) or _place(text, texts)
         clock = node.fields.get("clock")
         ticked = f" {node.id}'s clock is now {clock}." if "clock" in changed and isinstance(clock, int) else ""
-        return say(headline, (place + ticked, place))
+        return say(headline, (place + ticked, place), Kind.ARRIVAL)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         me, got = str(event.node), None if event.message is None else self.reading.messages[event.message]
@@ -97,20 +98,20 @@ class Chats(Teller):
         if any(other.get("answers") == line["text"] for other in had + held):
             if stamp is None and got.source == line.get("author") and got.copy_of is None:
                 took = ((got.end_us or 0) - got.sent_us) / 1000
-                said = say(said[0], f"It was written first, but took {took:.0f} ms to arrive.")
+                said = said.with_reason(f"It was written first, but took {took:.0f} ms to arrive.")
             # If the window is in order again, how things stand is the greater news.
             is_mended = not held and not self._flaw(me, lines_of(self.scene.nodes[me].fields))
             return turning(said, "late question", major=not is_mended, why=True)
         if isinstance(clock, int) and isinstance(stamp, int):
             past = f", above the message's timestamp of {stamp}" if clock > stamp else ""
             reason = f"{me}'s clock goes from {old.get('clock')} to {clock}{past}."
-            return turning(say(said[0], reason), "moves clock", clock > stamp, why=True)
+            return turning(said.with_reason(reason), "moves clock", clock > stamp, why=True)
         if stamp is None and line.get("answers"):
             return turning(said, "answer arrives", me)
         if stamp is None and had and had[-1].get("author") == me:
             if lines_of(self.scene.nodes[me].fields)[:-1] == had:
-                said = say(said[0],
-                           f"Messages appear in arrival order, so it goes below {me}'s own {quoted(had[-1]['text'])}.")
+                said = said.with_reason(
+                    f"Messages appear in arrival order, so it goes below {me}'s own {quoted(had[-1]['text'])}.")
             return turning(said, "follows own line", me, why=True, times=2)
         return None
 

@@ -3,7 +3,7 @@
 from dslab.sim import Event
 
 from ..scene import NodeScene, changed_state
-from ..words import Said, say, with_cause
+from ..words import Kind, Said, say
 from .plain import tell_plainly
 from .teller import SILENT, Teller, turning
 
@@ -33,6 +33,7 @@ class Clients(Teller):
                 return say(
                     f"{me} receives `ClientReply` from {sender}",
                     "The reply has `ok=False`, so it does not complete an operation.",
+                    Kind.ARRIVAL,
                 )
             return None if "command" in changed or "number" in changed else tell_plainly(self.facts, event, client)
         if "contact" not in changed and event.kind != "timer":
@@ -43,9 +44,10 @@ class Clients(Teller):
         if event.kind == "timer":
             if "command" in changed or "number" in changed:
                 return None  # it gives up instead of asking again, which `complete` tells
-            if why := self.scene.silence(me, str(previous)):
+            if self.scene.silence(me, str(previous)):
                 does = "resends its request" if contact == previous else f"tries {contact} instead"
-                return say(f"{me} {does}", with_cause(f"It has no result from {previous}", me, why))
+                why = self.facts.why_silent(me, str(previous), "it")
+                return say(f"{me} {does}", f"It has no result from {previous}, {why}.")
             if contact == previous:
                 return say(f"{me} resends its request", "It has no result yet. The retry uses the same request number.")
             return say(

@@ -8,7 +8,7 @@ from collections import Counter
 from dslab.sim import Event, MessageRecord
 
 from ..scene import changed_state
-from ..words import Said, as_written, say, shorten
+from ..words import Kind, Said, as_written, say, shorten
 from .teller import Facts, Teller, turning
 
 
@@ -74,7 +74,7 @@ class Counters(Teller):
             reason = f"It has seen this id before, so it replies without running {command}."
         elif sent and re.fullmatch(r"`add -?[1-9]\d*`", command):
             reason = f"This request is new, yet it replies without running {command}."
-        return turning(say(said[0], reason), "counts", self._latest, is_known, major=True, why=True, times=4)
+        return turning(said.with_reason(reason), "counts", self._latest, is_known, major=True, why=True, times=4)
 
     def tell_situation(self) -> str | None:
         if self._latest is None:
@@ -94,13 +94,14 @@ class Counters(Teller):
         self._arrivals[request] += 1
         self._effects[request] += "counter" in changed_state(event)
         value = as_code(self.scene.nodes[m.target].state.get("counter"))
-        return say(f"{m.target} receives request {number} from {m.source}{again}",
-                   f"The counter {'is now' if 'counter' in changed_state(event) else 'stays at'} {value}.")
+        reason = f"The counter {'is now' if 'counter' in changed_state(event) else 'stays at'} {value}."
+        return say(f"{m.target} receives request {number} from {m.source}{again}", reason, Kind.ARRIVAL)
 
     def _counter_reply(self, event: Event, m: MessageRecord) -> Said:
         number, result = shorten(as_written(m.fields.get("number")), 16), as_code(m.fields.get("result"))
         if changed_state(event):
-            return say(f"{m.target} receives the reply {result}", f"This is the reply to request {number}.")
+            return say(f"{m.target} receives the reply {result}",
+                       f"This is the reply to request {number}.", Kind.ARRIVAL)
         return say(f"{m.target} ignores the reply {result}", f"It is not waiting for a reply to request {number}.")
 
 

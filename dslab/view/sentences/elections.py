@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import Any
+from typing import Any, Literal
 
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import ASKING, LEADING, STANDING, NodeScene, Scene, granted, index_of, term_of
-from ..words import Said, payload, say
+from ..words import Kind, Said, payload, say
 from .ballots import named
 from .faults import office, uses_majorities
 from .teller import Facts, Teller, term_words, turning
@@ -190,6 +190,7 @@ class Elections(Teller):
             _with_term(f"{node.id} has {have} of {total} votes", node, "for"),
             "It is waiting for more votes." if self.scene.reaches_majority(node.id) else
             "It is waiting for more votes, but it cannot reach a majority.",
+            Kind.VOTE_COUNT,
         )
 
     def _answered(self, event: Event) -> MessageRecord | None:
@@ -220,12 +221,12 @@ class Elections(Teller):
 
     def _votes(self, event: Event, node: Any) -> Said:
         choice = node.fields["voted_for"]
-        headline = _with_term(f"{node.id} votes for {choice}", node)
+        reason = "A server may vote for only one candidate per term."
         if "log" in node.fields and choice in self.scene.nodes:
+            reason = f"{choice}'s log is at least as up to date as {node.id}'s."
             if recency(node) > recency(self.scene.nodes[choice]):
-                return say(headline, f"It grants its vote although its own log is more up to date than {choice}'s.")
-            return say(headline, f"{choice}'s log is at least as up to date as {node.id}'s.")
-        return say(headline, "A server may vote for only one candidate per term.")
+                reason = f"It grants its vote although its own log is more up to date than {choice}'s."
+        return say(_with_term(f"{node.id} votes for {choice}", node), reason, Kind.VOTE)
 
     def tell_rest(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         if node.term <= term_of(old):
@@ -249,7 +250,7 @@ class Elections(Teller):
             starters = [name for name in self.nodes if self.scene.nodes[name].role in STANDING]
             reason = (f"{listed(starters)} {'each start' if starters[1:] else 'starts'} an election.",
                       "Many servers start an election.")
-            return turning(say(said[0], reason), "starts", why=True) if starters else None
+            return turning(said.with_reason(reason), "starts", why=True) if starters else None
         if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
             return None
         node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
@@ -287,7 +288,7 @@ class Elections(Teller):
             # This is told once, and stays in sight while the candidate's term keeps growing.
             return turning(say(f"{node.id} tries again", caption[1]), "stands again", why=True)
         votes = f"{granted(old['votes'])} of {len(self.scene.voters_of(node.id))} votes"
-        said = say(caption[0], f"Its timer expired after {waited_ms} ms, when it had only {votes}.")
+        said = caption.with_reason(f"Its timer expired after {waited_ms} ms, when it had only {votes}.")
         return turning(said, "stands again", why=True)
 
     def _why_it_wins(self, event: Event, node: NodeScene, headline: str) -> Said | None:
@@ -358,7 +359,8 @@ class Elections(Teller):
             if not uses_majorities(self.scene):
                 return say(f"{leader.id} and {rival.id} are both leaders", f"{rival.id} has not stepped down.")
             stale = min(rival, leader, key=lambda node: node.era)
-            return say(f"{leader.id} and {rival.id} both believe they are leader", stale_leader(self.scene, stale))
+            return say(f"{leader.id} and {rival.id} both believe they are leader",
+                       stale_leader(self.scene, stale), Kind.TWO_LEADERS)
         leads = f"{leader.id} is {office(leader)}{period(leader)}"
         if uses_majorities(self.scene) and not self.scene.reaches_majority(leader.id):
             return say(leads, "But it cannot reach a majority.")
@@ -373,8 +375,18 @@ def _could_vote(voter: NodeScene, term: int, request: MessageRecord | None) -> b
     """Whether Raft's rules let a server grant a request for its vote in this term."""
     if request is None or "last_term" not in request.fields or voter.fields.get("voted_for") is not None:
         return False
+    return voter.term == term == term_of(request.fields) and objection(voter, request) is None
+
+
+def objection(voter: NodeScene, request: MessageRecord) -> Literal["later term", "other vote", "newer log"] | None:
+    """Returns the first of Raft's rules that forbids a server to grant a request for its vote, if any does."""
+    term = term_of(request.fields)
+    if voter.term > term:
+        return "later term"
+    if voter.term == term and voter.fields.get("voted_for") not in (None, request.source):
+        return "other vote"
     theirs = index_of(request.fields["last_term"]), index_of(request.fields.get("last_index"))
-    return voter.term == term == term_of(request.fields) and recency(voter) <= theirs
+    return "newer log" if recency(voter) > theirs else None
 
 
 def _with_term(headline: str, node: NodeScene, preposition: str = "in") -> tuple[str, str]:

@@ -13,7 +13,7 @@ from dslab.sim.wording import listed
 
 from ..gloss import short_name
 from ..scene import LEADING, STANDING, NodeScene, Reading, Scene, changed_state, ignored
-from ..words import HEADLINE, Said, counted, fit, in_words, number_word, payload, say, shorten
+from ..words import HEADLINE, Kind, Said, counted, fit, in_words, number_word, payload, say, shorten
 from .chains import CHAIN, is_unchained
 from .teller import is_majority, term_words, voters_word
 
@@ -43,7 +43,8 @@ def tell_action(event: Event, scene: Scene, reading: Reading) -> Said | None:
             headline = fit(HEADLINE, f"The attempt to {event.kind} {event.node} has no effect", headline)
         elif event.kind in ("drop", "delay", "duplicate", "hold", "release", "deliver", "deliver_now"):
             headline = f"There is no message to {event.kind.removesuffix('_now')}"
-        return say(headline, f"{why if why.split()[0] in scene.nodes else why[0].upper() + why[1:]}.")
+        reason = f"{why if why.split()[0] in scene.nodes else why[0].upper() + why[1:]}."
+        return say(headline, reason, Kind.TIMER if event.kind == "timeout" else "")
     tell = TELL.get(event.kind)
     return tell(event, scene, reading) if tell else None
 
@@ -306,19 +307,20 @@ def _link(event: Event, scene: Scene, reading: Reading) -> Said:
     )
 
 
-def link_changes(detail: dict[str, Any]) -> list[str]:
-    """What a link does from now on. Lost and duplicated messages come first, if there are any."""
-    faults, others = [], []
+def link_changes(detail: dict[str, Any], plural: bool = False, brief: bool = False) -> list[str]:
+    """What a link does from now on, or several links do. Lost and duplicated messages come first, if there are any."""
+    faults, others, s = [], [], "" if plural else "s"
+    everything, nothing = ("everything", "nothing") if brief else ("all messages", "no messages")
     if detail.get("latency") is not None:
         low, high = detail["latency"] if isinstance(detail["latency"], list) else [detail["latency"]] * 2
-        others.append(f"takes {low:g} ms" if low == high else f"takes {low:g} to {high:g} ms")
-    for verb, share in ("loses", detail.get("loss")), ("duplicates", detail.get("duplicate")):
+        others.append(f"take{s} {low:g} ms" if low == high else f"take{s} {low:g} to {high:g} ms")
+    for verb, share in (f"lose{s}", detail.get("loss")), (f"duplicate{s}", detail.get("duplicate")):
         if share:
-            faults.append(f"{verb} all messages" if share == 1 else f"{verb} {100 * share:g}%")
+            faults.append(f"{verb} {everything}" if share == 1 else f"{verb} {100 * share:g}%")
         elif share is not None:
-            others.append(f"{verb} no messages")
+            others.append(f"{verb} {nothing}")
     if detail.get("fifo") is not None:
-        others.append("preserves order" if detail["fifo"] else "may reorder")
+        others.append(f"preserve{s} order" if detail["fifo"] else "may reorder")
     return faults + others
 
 

@@ -9,7 +9,7 @@ from dslab.sim.topology import components, hops
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
-from ..words import Said, number_word, say
+from ..words import Kind, Said, number_word, say
 from .teller import Facts, Teller, turning
 from .waits import few
 
@@ -93,7 +93,8 @@ class Trees(Teller):
             return turning(said, "parent" if was is None else "new parent", parent, why=was is not None)
         if event.message is not None and not event.patch and parent is not None:
             record = self.reading.messages[event.message]
-            return say(f"{node.id} receives `{record.type}` from {record.source}", f"{node.id} is already in the tree.")
+            return say(f"{node.id} receives `{record.type}` from {record.source}",
+                       f"{node.id} is already in the tree.", Kind.ARRIVAL)
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -110,7 +111,7 @@ class Trees(Teller):
             reason = f"The wave first reached it from {sender}."
             if targets := [m.target for m in sent if m.type == "Wave"]:
                 reason += f" It forwards the wave to {few(targets)}."
-            return turning(say(said[0], reason), "parent", sender, why=True) if said and len(heard) == 1 else None
+            return turning(said.with_reason(reason), "parent", sender, why=True) if said and len(heard) == 1 else None
         if sent and sent[0].type == "Echo":
             silent = [peer for peer in (self.scene.topology or {}).get(me, self.nodes) if peer not in (me, *heard)]
             reason = f"It has not heard from {few(silent)}." if silent else "It has heard from all its neighbours."

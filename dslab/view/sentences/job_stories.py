@@ -117,7 +117,7 @@ class Tasks(Teller):
         if outage is None or len(self._repeated) > 4:
             return None
         verb = "were" if len(self._repeated) > 1 else "was"
-        return f"{listed(list(self._repeated))} {verb} reassigned while {outage.replace(' is ', ' was ')}."
+        return f"{listed(list(self._repeated))} {verb} reassigned while {outage}."
 
     def _hand_out(self, task: str, worker: str) -> Said:
         previous, self._workers[task] = self._workers.get(task), worker
@@ -140,7 +140,8 @@ class Tasks(Teller):
                 why=is_next_phase,
             )
         self._repeated[task] = None
-        self._outages.add(next(filter(None, map(self.scene.condition, self.scene.servers)), None))
+        stopped = next(filter(self.scene.condition, self.scene.servers), None)
+        self._outages.add(stopped and f"{stopped} was {self.scene.status_word(stopped)}")
         reason = f"{previous} has {'not' if was_open else 'already'} reported back."
         if kind == "map" and not was_open:
             reason = f"Its pairs were stored only on {previous}."

@@ -6,7 +6,7 @@ from dslab.sim import Event, MessageRecord, Trace
 from dslab.sim.wording import listed
 
 from ..scene import changed_state, ignored
-from ..words import Said, as_written, say, shorten
+from ..words import Kind, Said, as_written, say, shorten
 from .teller import Facts, Teller
 
 
@@ -49,14 +49,14 @@ class Jobs(Teller):
         else:
             told = self._task(event, me, m, sent)
         if told and self.facts.unreached(me, [record.target for record in sent if record.type == sent[0].type]):
-            return say(told[0], self.facts.sends(event, me))
+            return told.with_reason(self.facts.sends(event, me))
         return told
 
     def _task(self, event: Event, me: str, m: MessageRecord | None, sent: list[MessageRecord]) -> Said | None:
         if me == self.coordinator:
             told = _coordinator(m, sent)
             jobless = not sent and not _has_job(self._job_events, event.id)
-            return say(told[0], "The coordinator has no job, so it has no tasks to assign.") if jobless else told
+            return told.with_reason("The coordinator has no job, so it has no tasks to assign.") if jobless else told
         if m is None:
             return _worker_timer(me, event.detail, sent, self.scene.nodes[me].state.get("task"))
         if m.type in ("Write", "Rename"):
@@ -137,7 +137,7 @@ def _coordinator(m: MessageRecord | None, sent: list[MessageRecord]) -> Said:
     does = (f"The coordinator tells {client} that the job is finished." if client else
             f"The coordinator assigns {listed(runs)}." if runs else "")
     if m is None:
-        return say("The coordinator's timer expires", does or "It does not assign a task in this step.")
+        return say("The coordinator's timer expires", does or "It does not assign a task in this step.", Kind.TIMER)
     task = m.fields.get("task")
     headline, otherwise = {
         "Job": ("The job reaches the coordinator", "No task has run yet."),

@@ -141,7 +141,7 @@ class LogTurns(Teller):
                 self.counted[last] = me
             return _major(
                 (f"{headline[0]} from an earlier term", *headline),
-                f"{str(copies).removesuffix(' it')} the entry, and the leader ignores its term.",
+                f"{copies._replace(called='the entry')}, and the leader ignores its term.",
                 "commits early",
             )
         if 0 < term_of(entries[0]) < node.term:

@@ -9,7 +9,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import STATUS, NodeScene
-from ..words import Said, counted, say, shorten, unaware, with_cause
+from ..words import Kind, Said, counted, say, shorten, unaware
 from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, pairs_in, positions_of, stored_of
 from .teller import Facts, turning
 
@@ -236,10 +236,13 @@ class Lookups(Rings):
 
     def _why_silent(self, me: str, names: list[str]) -> tuple[str, ...]:
         silence, fact = self.facts.unanswered(me, names), f"No reply came from {listed(names)}"
-        if silence == f"{listed(names)} are down":
+        if not silence:
+            return (f"{fact} in time.",)
+        if len(names) == 1:
+            return f"{fact}, {self.facts.why_silent(me, names[0], me)}.", f"{fact}."
+        if len(names) <= 3 and all(self.scene.nodes[name].status == "crashed" for name in names):
             return (f"{fact}, which are down.",)
-        return (f"{fact}: {silence}." if names[1:] else with_cause(fact, me, silence),
-                f"{fact}.") if silence else (f"{fact} in time.",)
+        return f"{fact}: {silence}.", f"{fact}."
 
     def _distance_left(self, teller: str, key: int, asked: list[str]) -> str:
         """Says how far from the key the nearest of those is that are asked, and how far it was before."""
@@ -259,7 +262,7 @@ class Lookups(Rings):
         doubt = self._doubt(me, owner, key)
         if search.joins and node.fields.get("successors"):
             return say(f"{me} is told that {owner} is its successor",
-                       self.facts.unless_stopped(me, owner, f"It adopts {owner} as its successor"))
+                       self.facts.unless_stopped(me, owner, f"It adopts {owner} as its successor", as_it=True))
         if search.joins:
             return say(f"{me} is told that {owner} is its successor", doubt or
                        f"It joins the ring once {owner} has replied.")
@@ -274,7 +277,7 @@ class Lookups(Rings):
         reason = f"{owner} is the first running server at or after the key."
         if xor and far is not None:
             reason = f"Its XOR distance to the key is {distance_text(far)}, and no running server is nearer."
-        return say(f"Lookup done: {owner} owns key {text}", reason)
+        return say(f"Lookup done: {owner} owns key {text}", reason, Kind.LOOKUP)
 
     def _holders(self, key: int) -> list[str]:
         return [name for name in self.on_ring
@@ -286,18 +289,20 @@ class Lookups(Rings):
         result = event.detail["result"]
         if command is None:
             return None
+        shown = shorten(command, 16)
+        named = Kind.NAMED_RESULT if shown == command else ""
         if "=" in command:
             if str(result) != command.partition("=")[2]:
                 return None
-            return say(f"{event.node}'s write `{shorten(command, 16)}` is acknowledged", "The operation is complete.")
+            return say(f"{event.node}'s write `{shown}` is acknowledged", "The operation is complete.", named)
         key = self.keys_of_commands.get(command)
         if command.startswith("#") and key is not None and isinstance(result, str):
             server = self.facts.sender(self.reading.events[event.cause or 0])
             doubt = self._doubt(server or result, result, key)
-            return say(f"{event.node} receives the result `{result}`", doubt) if doubt else None
+            return say(f"{event.node} receives the result `{result}`", doubt, Kind.RESULT) if doubt else None
         if result is not None:
-            return say(f"{event.node} reads the value `{shorten(str(result), 12)}` for `{shorten(command, 16)}`",
-                       "The operation is complete.")
+            return say(f"{event.node} reads the value `{shorten(str(result), 12)}` for `{shown}`",
+                       "The operation is complete.", named)
         holders = [name for name in self._members() if command in stored_of(self.scene.nodes[name].fields)]
         why = "The read has ended without finding a value."
         if holders:

@@ -7,7 +7,7 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import NodeScene, Scene
-from ..words import Said, counted, say, unaware
+from ..words import Kind, Said, counted, say, unaware
 from .teller import Teller, TurningPoint, turning
 
 
@@ -32,7 +32,8 @@ class Pings(Teller):
         m = self.reading.messages[event.message]
         about = m.fields.get("server")
         if m.type == "Ping":
-            return say(f"{me} receives a ping from {m.source}", f"{m.source} wants to know whether {me} is running.")
+            return say(f"{me} receives a ping from {m.source}",
+                       f"{m.source} wants to know whether {me} is running.", Kind.ARRIVAL)
         if about not in servers:
             return None
         if m.type == "PingRequest":
@@ -40,25 +41,25 @@ class Pings(Teller):
             reason = f"Neither knows that {why}." if why else f"The links between {me} and {about} may still work."
             return turning(say(f"{m.source} asks {me} to ping {about}", reason), "helper", about, why=bool(why))
         way = f"an ack from {about}" if about == m.source else f"{about}'s ack via {m.source}"
+        said = say(f"{me} receives {way}", f"The ack shows that {about} is running.", Kind.ARRIVAL)
         if why := self.scene.condition(about):
-            return say(f"{me} receives {way}", f"The ack was sent earlier, and {why} now.")
+            return said.with_reason(f"The ack was sent earlier, and {why} now.")
         if "suspects" in changed:
-            return turning(say(f"{me} receives {way}", f"It no longer suspects {about}."), "trusts", why=True)
-        said = say(f"{me} receives {way}", f"The ack shows that {about} is running.")
+            return turning(said.with_reason(f"It no longer suspects {about}."), "trusts", why=True)
         return turning(said, "helped", me, about, major=True, why=True) if about == waited != m.source else said
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if not isinstance(said, TurningPoint) or said.kind not in ("no ack", "helped"):
+        if not isinstance(said, TurningPoint) or said.series not in ("no ack", "helped"):
             return None
         me = str(event.node)
         waited = self.facts.before[me]["waits_for"]
-        if said.kind == "no ack":
+        if said.series == "no ack":
             helpers = {m.target for m in self.facts.sent_in.get(event.id, ()) if m.type == "PingRequest"}
             asks = f"and asks {counted(len(helpers), 'helper')}" if helpers else "yet"
             return said.retold(say(f"{me} has no ack from {waited} {asks}", said[1]))
         if self.scene.nodes[me].fields.get("waits_for") == waited:
             return None
-        return said.retold(say(said[0], f"An ack on any path counts, so there is no reason to suspect {waited}."))
+        return said.retold(said.with_reason(f"An ack on any path counts, so there is no reason to suspect {waited}."))
 
     def tell_situation(self) -> str | None:
         for me in filter(self.scene.is_up, self.nodes):
@@ -73,10 +74,10 @@ def suspicion(scene: Scene, watcher: str, suspect: Any) -> str | None:
     if suspect not in scene.servers:
         return None
     if scene.nodes[suspect].status in ("crashed", "absent"):
-        return f"{watcher} correctly suspects {suspect}, which{str(scene.condition(suspect)).removeprefix(suspect)}."
-    why = scene.silence(watcher, suspect) or f"{suspect} is running"
-    if why.startswith(f"{suspect} is "):
-        return f"{watcher} wrongly suspects {suspect}, which{why.removeprefix(suspect)}."
+        return f"{watcher} correctly suspects {suspect}, which is {scene.status_word(suspect)}."
+    why = scene.silence(watcher, suspect)
+    if why in (None, scene.condition(suspect)):
+        return f"{watcher} wrongly suspects {suspect}, which is {scene.status_word(suspect)}."
     return f"{watcher} wrongly suspects {suspect}: {why}."
 
 

@@ -11,7 +11,7 @@ from dslab.sim.wording import listed
 
 from ..gloss import gloss, message_name
 from ..scene import NodeScene, changed_state
-from ..words import Said, as_written, in_words, say, shorten, timer_names
+from ..words import Kind, Said, as_written, in_words, say, shorten, timer_names
 from .teller import Facts
 
 SERIAL = re.compile(r" \((?:request|operation|exchange) \{\w+\}\)")     # it only matches a reply with its request
@@ -24,6 +24,7 @@ def tell_plainly(facts: Facts, event: Event, node: NodeScene, values: bool = Tru
     answers = [record for record in facts.sent_in.get(event.id, []) if record.fields.get("result") is not None]
     if known := bool(changed and (node.fields.keys() - COUNTS or not values)):
         changed = []  # what matters in a known protocol has its own sentence, and the rest is bookkeeping
+    kind = Kind.TIMER if event.kind == "timer" else Kind.ARRIVAL
     headline: tuple[str, ...]
     if event.kind == "timer":
         named = [f"{node.id}'s {name} timer expires" for name in timer_names(event.detail)]
@@ -40,19 +41,19 @@ def tell_plainly(facts: Facts, event: Event, node: NodeScene, values: bool = Tru
         old, write = facts.state_before.get(node.id, {}), in_words if node.shown_as else _written
         became = listed([_became(name, old.get(name), node.state[name], 24, write) for name in changed])
         few = _became(changed[0], old.get(changed[0]), node.state[changed[0]], 40, write)
-        return say(headline, (f"Now {became}.", f"Now {few}."))
+        return say(headline, (f"Now {became}.", f"Now {few}."), kind)
     if known and answers:
         result = shorten(in_words(answers[0].fields["result"]), 24)
-        return say(headline, f"It replies `{result}` to {answers[0].target} in this step.")
+        return say(headline, f"It replies `{result}` to {answers[0].target} in this step.", kind)
     if event.kind == "deliver":
         if "election" in node.shown_as and record.fields.get("entries") == []:
-            return say(headline, "It is a heartbeat, which carries no entries.")
+            return say(headline, "It is a heartbeat, which carries no entries.", kind)
         template = SERIAL.sub("", facts.templates.get(record.type, ""))
         if record.source == node.id:
             template = template.replace("{source} asks {target} ", "{source} asks itself ")
-        return say(headline, gloss(record, template, record.source in facts.plain_senders))
+        return say(headline, gloss(record, template, record.source in facts.plain_senders), kind)
     sends = facts.sends(event, node.id)
-    return say(headline, sends) if sends else None
+    return say(headline, sends, kind) if sends else None
 
 
 def _became(name: str, was: Any, now: Any, most: int, write: Callable[[Any], str]) -> str:

@@ -91,9 +91,9 @@ class Queues(SoleTeller):
             self._limit = self._limit or f"{event.node} has skipped {due} for a server with a shorter queue."
             reason = (f"It is {due}'s turn, but {due} has {counted(other, 'request')} and {chosen} has "
                       f"{'fewer' if load else 'none'}.")
-            return turning(say(said[0], reason), "skips", due, major=True, why=True)
+            return turning(said.with_reason(reason), "skips", due, major=True, why=True)
         reason = f"It arrived {gap} ms after the previous request. It is {due}'s turn."
-        return turning(say(said[0], reason), "balances", chosen, why=due == chosen and bool(self._received))
+        return turning(said.with_reason(reason), "balances", chosen, why=due == chosen and bool(self._received))
 
     def tell_situation(self) -> str | None:
         growth = self._growth or f"No server has had {self._mark} requests at once."

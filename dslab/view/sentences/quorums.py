@@ -10,7 +10,7 @@ from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
 from ..words import Said, counted, fit, number_word, plain_value, say, shorten, without_none
-from .replicas import ROOM, is_higher, separation, table_in, values_at
+from .replicas import ROOM, is_below, separation, table_in, values_at
 from .teller import Facts, Teller, turning
 
 MOST_FOLLOWED = 6       # writes; after more, the situation no longer follows single values
@@ -58,7 +58,7 @@ class Quorums(Teller):
         key = str(got.fields.get("key"))
         offered = got.fields.get("version")
         version, value = _pair(table_in(node.fields.get("versions")).get(key))
-        if not isinstance(version, list) or not isinstance(offered, list) or not is_higher(version, offered):
+        if not isinstance(version, list) or not isinstance(offered, list) or not is_below(offered, version):
             return None
         return say(f"{node.id} ignores the write `{_short(key)}={_short(got.fields.get('value'))}`",
                    f"It keeps {_held(value)}, whose version is higher.")
@@ -208,7 +208,7 @@ class Quorums(Teller):
         value = _held(call.get("value"))
         if name == "writes":
             self.quorums[write] = _names(call.get("acks"))
-        elif value.endswith("siblings"):
+        elif _are_siblings(call.get("value")):
             kept = value if _has_stale(call["value"]) else f"concurrent writes as {value}"
             self.results[request] = f"The store kept {kept}, which the client merges."
         elif write in self.overwritten:
@@ -243,12 +243,12 @@ class Quorums(Teller):
     def _read_turn(self, event: Event, said: Said, call: dict[str, Any], was: dict[str, Any]) -> Said:
         """Explains whose answers a read has used, what it has missed, and how it has chosen."""
         answers, version, value = _answers(call), call.get("version"), _held(call.get("value"))
-        sources = f"replicas {listed(sorted(answers))}"
+        sources, only = f"replicas {listed(sorted(answers))}", ""
         if len(answers) == 1:
-            sources = "its own replica" if event.node in answers else f"{listed([*answers])} only"
-        headlines: tuple[str, ...] = (f"{event.node} reads {value} from {sources}", said[0])
-        if value == "nothing":
-            headlines = (f"{event.node} finds no value at {sources.removesuffix(' only')}", said[0])
+            sources, only = ("its own replica", "") if event.node in answers else (listed([*answers]), " only")
+        headlines: tuple[str, ...] = (f"{event.node} reads {value} from {sources}{only}", said[0])
+        if call.get("value") in (None, []):
+            headlines = (f"{event.node} finds no value at {sources}", said[0])
         older = [name for name in answers if _is_newer(version, answers[name][0])]
         # A client that brings along what it has seen does not rely on quorums.
         client = self.scene.nodes.get(str(call.get("client")))
@@ -265,7 +265,7 @@ class Quorums(Teller):
         elif was.get("repairs"):
             said = say(said[0], f"After the write-back, {listed(_names(call.get('acks')))} have confirmed the value.")
             return turning(said, "has written back", why=len(_names(call.get("acks"))) > 1)
-        elif value.endswith("siblings"):
+        elif _are_siblings(call.get("value")):
             return turning(said, "reads siblings", value, why=True, times=2)
         elif older:
             who = "Its own replica" if older[0] == event.node else f"Replica {older[0]}"
@@ -298,7 +298,7 @@ class Quorums(Teller):
             holder, version, value = newer
             is_tie = _pair(version)[0] == _pair(own)[0]
             why = ": the counters tie, so the server name decides" if is_tie else ", whose version is higher"
-            said = say(said[0], f"But {holder} keeps {value}{why}.")
+            said = said.with_reason(f"But {holder} keeps {value}{why}.")
             return turning(said, "lost write", major=True, why=True)
         if stand_ins := [name for name in acks if name not in asked]:
             said = say(f"The write quorum includes {listed(stand_ins)}",
@@ -321,7 +321,7 @@ class Quorums(Teller):
             reason = (f"{takes} and sends it to {listed(others)}.", f"{takes}.") if others else f"{takes}."
             if call.get("value") in (None, []):
                 return say(f"{me} finds nothing for {key}", f"It has heard from {counted(len(answers), 'replica')}.")
-            if value.endswith("siblings") and not _has_stale(call["value"]):
+            if _are_siblings(call["value"]) and not _has_stale(call["value"]):
                 reason = "The writes were concurrent, so the client has to merge their values."
             return say((f"{me} reads {value} for {key}", f"{me} has read {key}"), reason)
         if call.get("state") != was.get("state") and call.get("state") == "failed":
@@ -367,7 +367,7 @@ class Quorums(Teller):
         if call.get("state") != was.get("state") and call.get("state") == "failed":
             said = say(f"{me} gives up writing {what}", f"{_have(acks, call, 'it')} Nothing is undone.")
             reason = said[1] if call.get("version") else _have(_answers(call), call, "replied")
-            self.retold[event.id] = turning(say(said[0], reason), "gives up", what, major=True, why=True, times=2)
+            self.retold[event.id] = turning(said.with_reason(reason), "gives up", what, major=True, why=True, times=2)
             return said
         if call.get("version") is not None and was.get("version") is None:
             waits = f" and waits for {counted(need, 'ack')}" if isinstance(need, int) else ""
@@ -375,7 +375,7 @@ class Quorums(Teller):
                          f"{me} assigns a version to {what}")
             said = say(headlines, f"It sends the write to {counted(len(asked), 'replica')}{waits}.")
             turn = turning(said, "gives version", what, call["version"], times=2)
-            self.retold.setdefault(event.id, turn.retold(say(said[0], _why_version(call))))
+            self.retold.setdefault(event.id, turn.retold(said.with_reason(_why_version(call))))
             return turn
         if not was:
             return say(
@@ -440,12 +440,13 @@ class Quorums(Teller):
             said = say(headlines, "The new version replaces all of them.")
             return turning(said, "resolves siblings", values, major=True, why=True)
         if had and len(held) == 1 and _loses(had[0], held[0]):
-            rule = "the later timestamp wins" if "time" in table_in(_pair(held[0])[0]) else "no sibling is kept"
+            goes_by_time = "time" in table_in(_pair(held[0])[0])
+            rule = "the later timestamp wins" if goes_by_time else "no sibling is kept"
             drops = say(f"{node.id} overwrites `{_short(_pair(had[0])[1])}` with {values[0]}",
                         f"The new write had not seen the old one, but {rule}.")
             self.retold[event.id] = turning(drops, "overwrites", major=True, why=True)
             self.overwritten[str(key), repr(_pair(held[0])[0])] = (
-                f"{'A later' if 'later' in rule else 'Another'} write replaced `{_short(_pair(had[0])[1])}` "
+                f"{'A later' if goes_by_time else 'Another'} write replaced `{_short(_pair(had[0])[1])}` "
                 "without having seen it.")
         stores = f"{node.id} stores"
         return say((f"{stores} {values[-1]} for `{_short(key)}`", f"{stores} `{_short(key)}`"),
@@ -506,7 +507,7 @@ def _loses(old: Any, new: Any) -> bool:
 
 def _is_newer(version: Any, other: Any) -> bool:
     """Whether a version is higher than another, or a vector has a write that the other lacks."""
-    return not _covers(other, version) if table_in(version) else is_higher(version, other)
+    return not _covers(other, version) if table_in(version) else is_below(other, version)
 
 
 def _its(version: Any) -> str:
@@ -551,6 +552,11 @@ def _waits(need: Any) -> str:
     if need == 1:
         return "It uses the first reply."
     return f"It waits for {number_word(need)} replies before it picks a version."
+
+
+def _are_siblings(value: Any) -> bool:
+    """Whether a value consists of several versions."""
+    return isinstance(value, list) and len(value) > 1 and all(isinstance(_pair(item)[0], dict) for item in value)
 
 
 def _held(value: Any) -> str:

@@ -8,8 +8,8 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import STATUS, WORLD, NodeScene, changed_state
-from ..words import Said, as_written, counted, say, shorten, unaware
-from .replicas import MOST_SURVEYED, is_higher, separation, values_at
+from ..words import Kind, Said, as_written, counted, say, shorten, unaware
+from .replicas import MOST_SURVEYED, is_below, separation, values_at
 from .teller import SILENT, Facts, SoleTeller, turning
 
 
@@ -67,7 +67,7 @@ class Repairs(SoleTeller):
         if m.type == "Rumour":
             return "It already knew the rumour."
         if sent := self.facts.sent_in.get(event.id):
-            return self.facts.unless_stopped(node.id, sent[0].target, f"It replies with {_cargo(sent[0])}")
+            return self.facts.unless_stopped(node.id, sent[0].target, f"It replies with {_cargo(sent[0])}", as_it=True)
         return "It does not ask for anything else." if m.type == "Hashes" else "No value in its store changes."
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -106,7 +106,8 @@ class Repairs(SoleTeller):
         answer = next((m.fields for m in self.facts.sent_in.get(event.id, ())), {})
         level, sender = len(str(next(iter(hashes)))), str(self.facts.sender(event))
         if level:
-            said = say(f"{me} receives {counted(len(hashes), 'hash', 'hashes')} at level {level} from {sender}", "")
+            said = say(f"{me} receives {counted(len(hashes), 'hash', 'hashes')} at level {level} from {sender}", "",
+                       Kind.ARRIVAL)
         followed = {str(child)[:-1] for child in answer.get("nodes", ())}
         if not followed <= hashes.keys():
             reason = f"It asks for {counted(len(answer['nodes']), 'hash', 'hashes')} elsewhere in the tree."
@@ -121,7 +122,7 @@ class Repairs(SoleTeller):
             reason = "The stores are equal, so this one hash ends the comparison."
         else:
             return None
-        return turning(say(said[0], reason), "descends" if answer else "equal roots", level, why=True, times=5)
+        return turning(said.with_reason(reason), "descends" if answer else "equal roots", level, why=True, times=5)
 
     def _store_turn(self, event: Event, me: str, said: Said, change: tuple[str, ...]) -> Said:
         old, store = self.facts.state_before[me]["store"], self.scene.nodes[me].state["store"]
@@ -142,8 +143,8 @@ class Repairs(SoleTeller):
             said = say(f"{me} copies {back[0]} back from {sender}", reason)
             return turning(said, "comes back", back, major=True, why=True)
         replaced = [key for key in store if key in old and _core(old[key]) != _core(store[key])]
-        if replaced and all(is_higher(_core(store[key])[0], _core(old[key])[0]) for key in replaced):
-            said = say(said[0], (f"{said[1]} The newer version wins.", said[1]))
+        if replaced and all(is_below(_core(old[key])[0], _core(store[key])[0]) for key in replaced):
+            said = said.with_reason((f"{said[1]} The newer version wins.", said[1]))
         return turning(said, "repairs", change, major=True, why=True, times=2)
 
     def tell_situation(self) -> str | None:
@@ -208,8 +209,9 @@ def _change(before: Any, now: Any) -> tuple[str, ...]:
     """Says how a store has changed: in full, and in short."""
     if not isinstance(before, dict) or not isinstance(now, dict):
         return ()
-    new = [_entry(key, now[key]) for key in now if key not in before or _core(now[key]) != _core(before[key])]
-    new.sort(key=lambda entry: entry.startswith("a tombstone"))
+    changed = [key for key in now if key not in before or _core(now[key]) != _core(before[key])]
+    tombstones_last = sorted(changed, key=lambda key: _core(now[key])[1] is None)
+    new = [_entry(key, now[key]) for key in tombstones_last]
     gone = [_entry(key, before[key]) for key in before if key not in now]
     does = [f"{verb} {listed(entries)}" for verb, entries in (("stores", new), ("erases", gone)) if entries]
     return (f"It {listed(does)}.", f"It changes {counted(len(new + gone), 'entry', 'entries')}.") if does else ()

@@ -29,10 +29,10 @@ def table_in(value: Any) -> dict[str, Any]:
     return value if isinstance(value, dict) else {}
 
 
-def is_higher(version: Any, other: Any) -> bool:
-    """Compares two versions, which in a student's class may have no order."""
+def is_below(version: Any, other: Any) -> bool:
+    """Compares two versions or ballots, which in a student's class may have no order."""
     try:
-        return bool(version > other)
+        return bool(version < other)
     except TypeError:
         return False
 

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from dslab.sim import Event
 
 from ..scene import LEADING, NodeScene, Scene, changed_state, index_of, term_of
-from ..words import Said, counted, number_word, payload, say, span
+from ..words import Kind, Said, counted, number_word, payload, say, span
 from .teller import Facts, Teller, turning, voters_word
 
 
@@ -57,10 +57,11 @@ class Replication(Teller):
         if node.role in LEADING:
             what = f"entries {span(first, index)}" if several else f"`{payload(entry)}` at index {index}"
             return say((f"{node.id} appends {what}", f"{node.id} appends entry {index}"),
-                       _about_last(self._needs(node.id), index, several))
+                       self._needs(node.id, f"Entry {index}" if several else "It"))
         term = f" of term {{term:{term_of(entry)}}}" if term_of(entry) else ""
         what = f"entries {span(first, index)}" if several else f"entry {index}{term}"
-        return say(f"{node.id} appends {what}", _about_last(self._how_safe(node, index, entry), index, several))
+        reason = self._how_safe(node, index, entry, f"entry {index}" if several else "it")
+        return say(f"{node.id} appends {what}", reason)
 
     def _compacts(self, event: Event, node: NodeScene) -> Said:
         """A snapshot takes the place of the beginning of the log: one of its own, or another server's."""
@@ -74,31 +75,31 @@ class Replication(Teller):
         said = say(headline, f"They are committed and applied. The log keeps {left}.")
         return turning(said, "takes snapshot", why=True)
 
-    def _needs(self, leader: str) -> str:
+    def _needs(self, leader: str, entry: str) -> str:
         total = len(self.scene.voters_of(leader))
         if not self.scene.reaches_majority(leader):
-            return f"It is safe only once a majority holds it, and {leader} cannot reach one."
+            return f"{entry} is safe only once a majority holds it, and {leader} cannot reach one."
         if self._changing():
-            return "It is safe only once majorities of the old and the new servers hold it."
+            return f"{entry} is safe only once majorities of the old and the new servers hold it."
         voters = voters_word(total, self.scene)
         if total == 1:
             return f"It is the only {voters.removesuffix('s')}, so it does not wait for other copies."
-        return f"It is safe only once a majority of the {number_word(total)} {voters} hold it."
+        return f"{entry} is safe only once a majority of the {number_word(total)} {voters} hold it."
 
     def _changing(self) -> bool:
         """Whether two majorities count: of the old and of the new servers."""
         now = self.scene.configuration
         return now is not None and bool(now["outgoing"])
 
-    def _how_safe(self, node: NodeScene, index: int, entry: Any) -> str:
-        copies = count_copies(self.scene, node, index, entry)
+    def _how_safe(self, node: NodeScene, index: int, entry: Any, called: str) -> str:
+        copies = count_copies(self.scene, node, index, entry)._replace(called=called)
         if self._changing():
-            return "Committing it takes majorities of both the old and the new servers."
+            return f"Committing {called} takes majorities of both the old and the new servers."
         if not copies.is_majority:
             return f"{copies}. That is not a majority."
         if 0 < term_of(entry) < node.term and index > len(self.committed):
             # section 5.4.2 of the Raft paper: counting copies commits entries of the current term only
-            return "A majority holds it, but as an old-term entry it is not yet safe."
+            return f"A majority holds {called}, but as an old-term entry it is not yet safe."
         return copies.enough()
 
     def _truncates(self, event: Event, node: NodeScene, old: dict[str, Any], same: int) -> Said:
@@ -110,15 +111,15 @@ class Replication(Teller):
         headline = f"{node.id} discards {gone}{of_term}"
         first = self.committed[base + same] if 0 <= base + same < len(self.committed) else None
         believed = base + same < index_of(old.get("commit_index"))
-        if (believed and first not in (None, before[same])) or (base + same + 1, before[same]) in self.rivals:
-            return say(headline, f"Entry {base + same + 1} had wrongly been treated as committed.")
-        if believed or before[same] == first:
-            return say(headline, f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, so this "
-                                 "violates safety.")
         they, sender = "They were" if several else "It was", self.facts.sender(event)
-        if sender and len(node.log) > same:
-            return say(headline, f"{they} never committed, and {sender} has a different entry at that index.")
-        return say(headline, f"{they} never committed.")
+        reason = f"{they} never committed."
+        if (believed and first not in (None, before[same])) or (base + same + 1, before[same]) in self.rivals:
+            reason = f"Entry {base + same + 1} had wrongly been treated as committed."
+        elif believed or before[same] == first:
+            reason = f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, so this violates safety."
+        elif sender and len(node.log) > same:
+            reason = f"{they} never committed, and {sender} has a different entry at that index."
+        return say(headline, reason, Kind.DISCARD)
 
     def _commits(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         index, before = node.committed, index_of(old.get("commit_index"))
@@ -136,7 +137,7 @@ class Replication(Teller):
         self.rivals += [(place, node.entry_at(place)) for place in differing]
         if node.role in LEADING:
             headline = (f"{node.id} commits {what} in term {{term:{node.term}}}", f"{node.id} commits {what}")
-            return say(headline, _about_last(self._why_safe(event, node, index, entry), index, several))
+            return say(headline, self._why_safe(event, node, index, entry, f"entry {index}" if several else "it"))
         if differing:
             return say(f"{node.id} treats {what} as committed",
                        f"A different entry had already been committed at index {differing[0]}.")
@@ -159,14 +160,15 @@ class Replication(Teller):
             return ""
         return f" {node.id} now applies {'them, up to ' if several else ''}`{payload(entry)}`."
 
-    def _why_safe(self, event: Event, node: NodeScene, index: int, entry: Any) -> str:
-        copies = count_copies(self.scene, node, index, entry)
+    def _why_safe(self, event: Event, node: NodeScene, index: int, entry: Any, called: str) -> str:
+        copies = count_copies(self.scene, node, index, entry)._replace(called=called)
         if self._changing():
-            return "A majority of the old servers and a majority of the new ones hold it."
+            return f"A majority of the old servers and a majority of the new ones hold {called}."
         if not copies.is_majority:
             return f"Only {str(copies).lower()}, so a later leader may lack it."
         if 0 < term_of(entry) < node.term:
-            return f"It is from old term {{term:{term_of(entry)}}}, so a later leader may still erase it."
+            subject = called.capitalize()
+            return f"{subject} is from old term {{term:{term_of(entry)}}}, so a later leader may still erase it."
         leaders = self.facts.new_leaders.items()
         later = [leader for when, leader in leaders if when > event.id or leader.term > node.term]
         if any(index > leader.base and leader.entry_at(index) != entry for leader in later):
@@ -189,19 +191,13 @@ def common_prefix(event: Event, before: list[Any], log: list[Any]) -> int:
     return same
 
 
-def _about_last(reason: str, index: int, several: bool) -> str:
-    """Names the entry that a reason calls "it", where the headline has several."""
-    if not several or reason.startswith("It is the only "):
-        return reason
-    return f"Entry {index}{reason[2:]}" if reason.startswith("It ") else reason.replace(" it", f" entry {index}", 1)
-
-
 class Copies(NamedTuple):
     """How many voters hold an entry. Its text says so in a sentence without a full stop."""
 
     held: int
     total: int
     voters: str  # the noun for them, in the plural
+    called: str = "it"  # how the sentence names the entry
 
     @property
     def is_majority(self) -> bool:
@@ -210,10 +206,10 @@ class Copies(NamedTuple):
     def __str__(self) -> str:
         total = f"{number_word(self.total)} {self.voters}"
         if self.held == self.total:
-            few = {1: f"The only {self.voters.removesuffix('s')} holds it", 2: f"Both {self.voters} hold it"}
-            return few.get(self.total, f"All {total} hold it")
+            few = {1: f"The only {self.voters.removesuffix('s')} holds", 2: f"Both {self.voters} hold"}
+            return f"{few.get(self.total, f'All {total} hold')} {self.called}"
         some = number_word(self.held).capitalize() if self.held else "None"
-        return f"{some} of {total} {'holds' if self.held == 1 else 'hold'} it"
+        return f"{some} of {total} {'holds' if self.held == 1 else 'hold'} {self.called}"
 
     def enough(self) -> str:
         """Says that a majority holds the entry, and draws no conclusion from that."""

@@ -8,7 +8,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, counted, say, shorten, with_pronoun
+from ..words import Kind, Said, counted, say, shorten, with_pronoun
 from .replicas import MOST_SURVEYED, table_in
 from .teller import SILENT, Facts, Teller, TurningPoint, is_routine, turning
 
@@ -29,6 +29,7 @@ class Rings(Teller):
         self.misled: set[tuple[str, str]] = set()   # who has taken which stopped server as its successor
         self.on_ring = [name for name in self.reading.servers if name in nodes]
         self.reasons: dict[int, str] = {}   # by event: the rule behind a turning point, which its caption lacks
+        self.shapes: dict[int, str | None] = {}     # by event: the shape of the ring that its caption announces
         self.newcomer: str | None = None    # has joined since the ring was last whole
         self.written = ""                   # the key of the latest write
 
@@ -37,12 +38,13 @@ class Rings(Teller):
             self.newcomer = event.node
         elif event.kind == "invoke" and "=" in (command := str(event.detail.get("command"))):
             self.written = command.partition("=")[0]
-        if isinstance(said, TurningPoint) and said[1] == f"{WHOLE}.":
+        shape = self.shapes.pop(event.id, None)
+        if isinstance(said, TurningPoint) and shape == WHOLE:
             return self._taken_over() or said.retold(say(WHOLE, f"{said[0]}, so all neighbours agree."))
-        if isinstance(said, TurningPoint) and said[1].endswith(f"{APART}.") and (owners := self._owners_apart()):
+        if isinstance(said, TurningPoint) and shape and (owners := self._owners_apart()):
             return owners
         if isinstance(said, TurningPoint) and (reason := self.reasons.pop(event.id, None)):
-            return said.retold(say(said[0], (reason, said[1])))
+            return said.retold(said.with_reason((reason, said[1])))
         if said is None and event.kind == "deliver" and self.reading.messages[event.message or 0].type == "Notify":
             return self._refusal(event)
         return None
@@ -225,7 +227,8 @@ class Rings(Teller):
             said = say(f"{me} replaces its value of {what}",
                        f"It had `{shorten(str(was[name][2]), 16)}`, and now has `{shorten(str(now[name][2]), 16)}`.")
             return turning(said, "replaces value", name, major=True, why=True, times=1)
-        said = say(f"{what} moves from {sender} to {me}" if own else f"{me} gets a replica of {what}", where)
+        headline = f"{what} moves from {sender} to {me}" if own else f"{me} gets a replica of {what}"
+        said = say(headline, where, Kind.HANDOVER if own else "")
         return turning(said, "hands over", bool(own), name, major=bool(own), why=True, times=2)
 
     def _stuck_replica(self, event: Event) -> str | None:
@@ -253,7 +256,8 @@ class Rings(Teller):
             return turning(say(f"{me} stores {what}", stuck or has), "keeps key", me)
         if self.scene.is_up(sender) and new[0] in numbers_in(self.scene.nodes[sender].fields.get("keys")):
             return turning(say(f"{me} gets {what} from {sender}", has), "hands over", sender, me, times=2)
-        said = say(f"{what.capitalize()} {'moves' if len(new) == 1 else 'move'} from {sender} to {me}", has)
+        said = say(f"{what.capitalize()} {'moves' if len(new) == 1 else 'move'} from {sender} to {me}", has,
+                   Kind.HANDOVER)
         return turning(said, "hands over", sender, me, times=2)
 
     def _holder(self, key: int, me: str) -> str | None:
@@ -284,6 +288,7 @@ class Rings(Teller):
             does = "falls back on" if returns else "joins the ring with successor"
             said = say(f"{me} {does} {now[0]}",
                        f"But {silence}." if silence else f"{shape or 'It now knows a successor'}.")
+            self.shapes[event.id] = None if silence else shape
             if now[0] == old.get("predecessor") and not silence:
                 self.reasons[event.id] = f"It had no successor, so it uses its predecessor {now[0]} instead."
             elif not returns and not silence:
@@ -298,6 +303,8 @@ class Rings(Teller):
         outcome = f" {shape}." if shape else ""
         if silence:
             outcome = f" {me} does not know yet that {with_pronoun(me, silence)}."
+        elif shape != WHOLE:    # here the new successor is the greater news
+            self.shapes[event.id] = shape
         said = say(f"{me}'s successor is now {now[0]}", f"{why}.{outcome}")
         self.reasons[event.id] = self._why_successor(event, node, was, now[0])
         if self.scene.condition(now[0]) and (sender := self.facts.sender(event)) not in (None, now[0]):
@@ -338,6 +345,7 @@ class Rings(Teller):
                            f"{node.id} claims the keys after {now}'s position, but {with_pronoun(node.id, silence)}.")
             said = say(fact, f"{shape}." if shape else
                        f"{node.id} claims the keys after {now}'s position, up to its own.")
+            self.shapes[event.id] = shape
             if not shape and event.message is not None and self.reading.messages[event.message].type == "Notify":
                 instead = f" and replaced {was}" if was else ", which had no predecessor"
                 self.reasons[event.id] = f"{now} has notified {node.id}{instead}."

@@ -9,7 +9,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, say
+from ..words import Kind, Said, say
 from .agreement import faulty_servers
 from .ballots import brief
 from .leaders import out_of_reach
@@ -59,7 +59,7 @@ class Rounds(Teller):
             record = self.reading.messages[event.message]
             if record.type == "Proposal":
                 return say(f"{me} receives a proposal from {record.source}",
-                           f"It is for round {record.fields.get('round')}, and {me} no longer needs it.")
+                           f"It is for round {record.fields.get('round')}, and {me} no longer needs it.", Kind.ARRIVAL)
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -76,7 +76,7 @@ class Rounds(Teller):
             return None if node.traitor else turning(said, "decides", decision, order, major=True, why=True)
         got = None if event.message is None else self.reading.messages[event.message]
         if got and got.forged and "value" in got.forged and got.forged["value"] != got.fields.get("value"):
-            lie = say(said[0], f"That is a lie: {got.source} should have sent `{brief(got.forged['value'])}`.")
+            lie = said.with_reason(f"That is a lie: {got.source} should have sent `{brief(got.forged['value'])}`.")
             return turning(lie, "lie", got.source, major=True, why=True)
         if got and "path" in got.fields and heard != old.get("heard"):
             return turning(said, "hears order", len(got.fields["path"]), got.fields.get("value"), times=4)

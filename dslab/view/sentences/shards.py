@@ -44,8 +44,8 @@ class Shards(Teller):
         if event.kind == "skew":
             self.skews[event.node] = event.detail
         if isinstance(said, TurningPoint):
-            explain = {"sees": self._why_seen, "ends wait": self._why_past}.get(said.kind)
-            return said.retold(say(said[0], (*explain(event), said[1]))) if explain else None
+            explain = {"sees": self._why_seen, "ends wait": self._why_past}.get(said.series)
+            return said.retold(said.with_reason((*explain(event), said[1]))) if explain else None
         node = self.scene.nodes.get(event.node or "")
         if said is None or node is None:
             return None
@@ -79,7 +79,7 @@ class Shards(Teller):
                     return turning(said, "ignores a lock", name, major=True, why=True)
                 is_highest = timestamp > self.facts.before[node.id]["highest"]
                 higher = ", higher than any it has used" if is_highest else ""
-                said = say(said[0], f"It asks for a timestamp of at least {timestamp}{higher}.")
+                said = said.with_reason(f"It asks for a timestamp of at least {timestamp}{higher}.")
                 return turning(said, "prepares", name, why=True, times=2)
             if step == "decided" and is_new:
                 self._note_decision(name, timestamp)

@@ -8,7 +8,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, in_words, say, shorten
+from ..words import Kind, Said, in_words, say, shorten
 from .teller import Facts, Teller, TurningPoint, turning
 
 HOW = {"at once": "It did not ask any other server.", "waited": "No majority replied in time.",
@@ -35,7 +35,8 @@ class Shops(Teller):
             leader = node.fields.get("leader")
             way = ("It does not know of a leader, so it will try again." if not leader else
                    "The request is in its log, but not yet committed." if leader == node.id else
-                   self.facts.unless_stopped(node.id, leader, f"It forwards {client}'s request to {leader}"))
+                   self.facts.unless_stopped(node.id, leader, f"It forwards {client}'s request to {leader}",
+                                             as_it=True))
             does = "is waiting" if tries == 1 else "is still waiting"
             said = say(f"{node.id} {does} to run `{command}`", way)
             return said if tries != 1 or self.scene.reaches_majority(node.id) else turning(said, "waits", command)
@@ -46,21 +47,21 @@ class Shops(Teller):
             self._commands[str(event.node)] = event.detail["command"]
         if event.kind == "complete" and event.detail["result"] == "refuse" and event.cause is not None:
             return self._refusal(event, self.facts.sender(self.reading.events[event.cause]))
-        if not isinstance(said, TurningPoint) or said.kind != "replies" or not said.major:
+        if not isinstance(said, TurningPoint) or said.series != "replies" or not said.major:
             return None
-        return said.retold(say(said[0], (f"{said[1]} Its replica {self._replica(str(event.node))}.", said[1])))
+        return said.retold(said.with_reason((f"{said[1]} Its replica {self._replica(str(event.node))}.", said[1])))
 
     def _refusal(self, event: Event, server: str | None) -> Said | None:
         """Ends the story of a request that a server without a majority has refused."""
         if server is None or not self.scene.is_up(server) or self.scene.reaches_majority(server):
             return None
         client = str(event.node)
-        headlines = [f"{client} receives a refusal from {server}"]
+        reason = f"{server} cannot reach a majority, and its replica {self._replica(server)}."
+        said = say(f"{client} receives a refusal from {server}", reason, Kind.ARRIVAL)
         answered = self._answered_at_once.get((server, client))
         refused = self._commands.get(client)
         if answered and answered != refused:
-            headlines.insert(0, f"{server} answered `{answered}` at once, but not `{refused}`")
-        said = say(tuple(headlines), f"{server} cannot reach a majority, and its replica {self._replica(server)}.")
+            said = say((f"{server} answered `{answered}` at once, but not `{refused}`", said[0]), reason)
         return turning(said, "refused", event.id, major=True, why=True)
 
     def _replica(self, server: str) -> str:

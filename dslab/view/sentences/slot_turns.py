@@ -9,7 +9,8 @@ from dslab.sim.wording import listed
 
 from ..scene import LEADING, NodeScene, changed_state
 from ..words import Said, payload, say
-from .ballots import is_below, named
+from .ballots import named
+from .replicas import is_below
 from .teller import Teller, turning
 
 
@@ -40,7 +41,7 @@ class SlotTurns(Teller):
             return None
         if old.get("role") not in LEADING:
             reason = _departure(node, old, got) or _takeover(node)
-            return turning(say(said[0], reason), "wins", node.id, node.era, major=True, why=True)
+            return turning(said.with_reason(reason), "wins", node.id, node.era, major=True, why=True)
         if has_changed and got.type == "Accepted":
             return _chooses(node, got.fields["slot"])
         if has_changed and got.source in self.scene.clients:
@@ -49,7 +50,7 @@ class SlotTurns(Teller):
                 if self.scene.reaches_majority(node.id)
                 else "It cannot get replies to its `Accept` from a majority at the moment."
             )
-            return turning(say(said[0], reason), "proposes slot", said[0], why=True)
+            return turning(said.with_reason(reason), "proposes slot", said[0], why=True)
         return None
 
 
@@ -63,12 +64,12 @@ def _departure(leader: NodeScene, old: dict[str, Any], promise: MessageRecord) -
         what = f"`{payload(slot['value'])}`" if is_proposed else "nothing"
         held = [report[number] for report in reports if number in report]
         if before.get("chosen"):
-            right, why = f"`{payload(before['value'])}`", "is already chosen"
+            right, why, harmless = f"`{payload(before['value'])}`", "is already chosen", not is_proposed
         elif held:
-            right, why = f"`{payload(max(held, key=lambda pair: pair[0])[1])}`", "was reported"
+            right, why, harmless = f"`{payload(max(held, key=lambda pair: pair[0])[1])}`", "was reported", False
         else:
-            right, why = "nothing", "was reported there"
-        if what != right and (what, why) not in (("nothing", "is already chosen"), ("`no-op`", "was reported there")):
+            right, why, harmless = "nothing", "was reported there", is_proposed and payload(slot["value"]) == "no-op"
+        if what != right and not harmless:
             return f"It proposes {what} for slot {number}, although {right} {why}."
     return None
 

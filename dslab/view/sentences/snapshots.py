@@ -8,7 +8,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
-from ..words import Said, say, with_pronoun
+from ..words import Kind, Said, say, with_pronoun
 from .teller import Facts, Teller, turning
 
 
@@ -32,7 +32,7 @@ class Snapshots(Teller):
         if got is not None and "amount" in got.fields:
             begun = any(bank.fields.get("recorded") is not None for bank in self.scene.nodes.values())
             return say(f"{me} receives {got.fields['amount']} from {got.source}",
-                       _booked(got.source, fields, old, begun, (got.source, me) in self._marked))
+                       _booked(got.source, fields, old, begun, (got.source, me) in self._marked), Kind.ARRIVAL)
         markers = [m.target for m in sent if m.type == "Marker"]
         if fields.get("recorded") != old.get("recorded"):
             why = f"{got.source}'s marker has arrived." if got else "This starts the snapshot."
@@ -65,7 +65,7 @@ class Snapshots(Teller):
             return self._receipt(got, said, changed)
         if said and "recorded" in changed:
             if (old := self.facts.before.get(me, {}).get("recorded")) is not None:
-                said = say(said[0], f"It had already recorded {old} and overwrites that value.")
+                said = said.with_reason(f"It had already recorded {old} and overwrites that value.")
             return turning(said, "records", event.id, major=len(self._saved_in) == 1, why=True, times=4)
         return turning(said, "pays", event.id, times=8) if said and got is None else None
 
@@ -76,7 +76,8 @@ class Snapshots(Teller):
             if not sent_inside:
                 self._orphans.append(m)
             said = say((f"{said[0]} and saves its state", said[0]),
-                       said[1] if sent_inside else f"If {m.source} rolls back now, this checkpoint is useless.")
+                       said[1] if sent_inside else f"If {m.source} rolls back now, this checkpoint is useless.",
+                       said.kind)
             return turning(said, "checkpoint", m.id, why=True, times=5)
         sent_outside = m.source in self._saved_in and not sent_inside
         received_inside, is_recorded = m.target not in self._saved_in, "channels" in changed
@@ -91,7 +92,7 @@ class Snapshots(Teller):
             reason = f"Neither recorded balance includes this money, but {m.target} does not record it."
         else:
             return turning(said, "is paid", m.id, why=sent_outside or is_recorded)
-        return turning(say((headline, said[0]), reason), "crosses the cut", m.id, major=True, why=True)
+        return turning(say((headline, said[0]), reason, said.kind), "crosses the cut", m.id, major=True, why=True)
 
     def tell_situation(self) -> str | None:
         banks = {me: self.scene.nodes[me].fields for me in self.nodes}
@@ -127,7 +128,7 @@ class Snapshots(Teller):
             return None
         return say(f"{node.id} receives {sender}'s marker",
                    f"{node.id} is still waiting for a marker from {listed(list(map(str, waiting)))}." if waiting else
-                   f"{node.id} is not waiting for any more markers.")
+                   f"{node.id} is not waiting for any more markers.", Kind.ARRIVAL)
 
 
 def _money(value: Any) -> int:

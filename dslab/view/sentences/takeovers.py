@@ -7,7 +7,7 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 
 from ..scene import NodeScene
-from ..words import Said, in_words, say, shorten
+from ..words import Kind, Said, in_words, say, shorten
 from .pings import no_suspicion, suspicion
 from .teller import Facts, SoleTeller, turning
 
@@ -114,7 +114,7 @@ class Takeovers(SoleTeller):
                 return f"{primary.id} is waiting for an acknowledgement, but {why or 'it has been replaced'}."
         if other.role != "primary":
             if why := self.scene.condition(primary.id) or self.scene.obstacle(primary.id, other.id):
-                if why.startswith(f"{other.id} is "):
+                if why == self.scene.condition(other.id):
                     return f"The backup {why}."
                 return f"{why}, but {other.id} is still the backup."
             return f"{primary.id} is the primary, and its heartbeats can reach the backup {other.id}."
@@ -220,7 +220,7 @@ class Detectors(SoleTeller):
             node = self.scene.nodes[event.node]
             if not node.timers and node.fields.get("suspect") not in self.scene.servers:
                 said = say(f"{node.id} receives a heartbeat",
-                           "It does not set a timer, so it cannot notice if the heartbeats stop.")
+                           "It does not set a timer, so it cannot notice if the heartbeats stop.", Kind.ARRIVAL)
                 return turning(said, "no timer", why=True)
         return None
 

@@ -6,7 +6,8 @@ system, because users may reuse that name for something else. To add a topic:
 
 1. Add a word for it to `WORDS` in sim/shown_as.py, and to the `shown_as` of the class that students extend.
 2. Subclass `Teller` in a new file; broadcasts.py is a short example. A headline may have 45 characters and its reason
-   75. `say` cuts a longer one without a warning, unless you supply a shorter alternative.
+   75. `say` cuts a longer one without a warning, unless you supply a shorter alternative. If a `Kind` in view/words.py
+   fits the headline, pass it to `say`. Other code reads that kind, and never searches a sentence for words.
 3. Add the teller to `TOPICS` in topics.py. To override another teller's sentence, put yours before that teller.
 4. During playback, a lab tells only a story. Wrap each sentence that belongs in it in `turning(...)`, and describe
    the state between them in `tell_situation`, in at most 110 characters. That description must be true after every
@@ -33,7 +34,7 @@ from ..gloss import glossary, message_name, plain_senders
 from ..scene import LEADING, NodeScene, Reading, Scene, changed_state, first_scene, scenes_at
 from ..words import Said, any_of, counted, say, with_pronoun
 
-SILENT: Said = ("", "")     # a teller's answer for an event that needs no sentence
+SILENT = say("", "")     # a teller's answer for an event that needs no sentence
 # Changes of these fields are routine: where no teller has a sentence for one, nothing is said.
 ROUTINE = frozenset({
     "role", "term", "view", "epoch", "votes", "voted_for", "leader", "log", "commit_index", "last_applied",
@@ -42,10 +43,10 @@ ROUTINE = frozenset({
 })
 
 
-class TurningPoint(tuple[str, str]):
+class TurningPoint(Said):
     """A headline and a reason that are told while a run plays. `turning` makes one, and explains its attributes."""
 
-    kind: str
+    series: str
     news: str
     major: bool
     why: bool
@@ -54,28 +55,29 @@ class TurningPoint(tuple[str, str]):
     @property
     def told(self) -> Said:
         """The headline, and the reason if the story tells it."""
-        return self[0], self[1] if self.why else ""
+        return self if self.why else self.with_reason("")
 
     def retold(self, said: Said) -> TurningPoint:
         """The same turning point in other words, all of which are told."""
         turn = TurningPoint(said)
-        vars(turn).update(vars(self), why=True)
+        vars(turn).update(vars(self), kind=said.kind or self.series, why=True)
         return turn
 
 
-def turning(said: Said, kind: str, *news: object, major: bool = False, why: bool = False,
+def turning(said: Said, series: str, *news: object, major: bool = False, why: bool = False,
             times: int = 3) -> TurningPoint:
     """Declares a sentence a turning point. All others of a topic are routine, and are told only when one steps.
 
     Args:
-        kind: a name for what happens, such as "wins election".
-        news: the values that tell it from others of its kind. With the same values, it is told once in a chapter.
+        series: a name for what happens, such as "wins election". A sentence without a kind takes it as its kind.
+        news: the values that tell it from others of its series. With the same values, it is told once in a chapter.
         major: play lingers here. A minor turning point may go straight into the list.
         why: the reason is told too, which takes a few seconds to read.
-        times: how many of this kind are told in a chapter, which each fault and each repair begins.
+        times: how many of this series are told in a chapter, which each fault and each repair begins.
     """
     turn = TurningPoint(said)
-    turn.kind, turn.news, turn.major, turn.why, turn.times = kind, repr(news), major, why, times
+    turn.kind = getattr(said, "kind", "") or series  # the replays of real systems pass plain pairs
+    turn.series, turn.news, turn.major, turn.why, turn.times = series, repr(news), major, why, times
     return turn
 
 
@@ -151,10 +153,10 @@ class Facts:
                   if write.node == event.node and (write.cause or 0) <= event.id < write.id]
         return self.sent_in.get(writes[-1], []) if writes else []
 
-    def unless_stopped(self, source: str, target: Any, does: str) -> str:
-        """Ends a sentence with what keeps a message from its receiver, if anything does."""
+    def unless_stopped(self, source: str, target: Any, does: str, as_it: bool = False) -> str:
+        """Ends a sentence with what keeps a message from its receiver. With `as_it`, the sender is called "it"."""
         why = self.scene.obstacle(source, str(target))
-        return f"{does}, but {with_pronoun(source, why) if does.startswith('It ') else why}." if why else f"{does}."
+        return f"{does}, but {with_pronoun(source, why) if as_it else why}." if why else f"{does}."
 
     def unreached(self, source: str, targets: Iterable[str]) -> str | None:
         """Says which receivers would not handle a message that is sent now; None if all would."""
@@ -171,6 +173,12 @@ class Facts:
         if all(self.scene.obstacle(asker, name) for name in silent):
             return self.unreached(asker, silent)
         return f"no reply can arrive from {any_of(silent)}" if silent[1:] else self.scene.silence(asker, silent[0])
+
+    def why_silent(self, asker: str, asked: str, called: str) -> str:
+        """Says why a node that has just been named does not answer, as in "which is down". The asker is `called` so."""
+        if self.scene.silence(asker, asked) == self.scene.condition(asked):
+            return f"which is {self.scene.status_word(asked)}"
+        return f"which {called} cannot reach" if self.scene.is_cut(asker, asked) else f"which cannot reach {asker}"
 
     def sends(self, event: Event, me: str) -> tuple[str, ...]:
         """Says what an event has sent, and who will not get it."""
@@ -203,8 +211,8 @@ class Facts:
             return said
         note = f"The message was sent before {sender} {stopped}."
         since = f"{reason} {sender} has since {stopped}."
-        return say(headline, (f"{reason} {note}".lstrip(), since, f"{reason} {condition} now.",
-                              note if headline.startswith(f"{sender} ") else reason))
+        return said.with_reason((f"{reason} {note}".lstrip(), since, f"{reason} {condition} now.",
+                                 note if headline.startswith(f"{sender} ") else reason))
 
     def hurried(self, event: Event) -> bool:
         """Whether an action made this timer run out before its time."""

@@ -84,7 +84,7 @@ def _trouble(run: Interleaving, step: int) -> Said | None:
     now, inside = run.moments[step], run.inside(step)
     for name in [now.thread] if step else run.functions:
         if failed := now.threads[name]["failed"]:
-            return f"{name} stops with an error", f"It {failed.rstrip('.')}."  # an error is never cut short
+            return Said((f"{name} stops with an error", f"It {failed.rstrip('.')}."))  # an error is never cut short
     if len(inside) > 1 and (step == 0 or len(inside) > len(run.inside(step - 1))):
         return say((f"{listed(inside)} are in {_code(run.alone)} at once", f"{len(inside)} threads are inside at once"),
                    "Only one thread should be there at a time.")

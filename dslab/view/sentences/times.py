@@ -6,7 +6,7 @@ from typing import Any
 
 from dslab.sim import Event, MessageRecord
 
-from ..words import Said, as_written, say, shorten
+from ..words import Kind, Said, as_written, say, shorten
 from .teller import SILENT, Facts, Teller, turning
 
 
@@ -37,7 +37,8 @@ class Times(Teller):
             clock, time = state.get("clock"), event.time_us / 1000
             wrong = isinstance(clock, int | float) and abs(clock - time) >= 1
             truth = f", but the true time is {time:.0f}" if wrong else ""
-            said = say(f"The server {does}", f"Its clock shows {name} = {_ms(clock)}{truth}.")
+            said = say(f"The server {does}", f"Its clock shows {name} = {_ms(clock)}{truth}.",
+                       Kind.ARRIVAL if event.kind == "deliver" else "")
             return turning(said, "wrong server", why=True) if wrong else said
         if event.kind == "deliver":
             reply = self.reading.messages[event.message or 0]
@@ -83,8 +84,9 @@ class Times(Teller):
         return turning(said, "query")
 
     def tell_situation(self) -> str | None:
-        why, situation = self.scene.condition(self.nodes[0]), self._mistake or self._situation
-        return f"The server{why.removeprefix(self.nodes[0])}. {situation}" if why and situation else situation
+        server, situation = self.nodes[0], self._mistake or self._situation
+        is_stopped = situation and self.scene.condition(server)
+        return f"The server is {self.scene.status_word(server)}. {situation}" if is_stopped else situation
 
     def _measure(self, m: MessageRecord, state: dict[str, Any], said: Said) -> Said | None:
         """Takes a message that has arrived, and compares the times that a reply and its query took."""
@@ -139,8 +141,8 @@ class Times(Teller):
         return turning(say(f"The interval {does} {width} ms", reason), f"interval {does}", width.bit_length(), why=True)
 
     def _why_no_reply(self, query: MessageRecord) -> str:
-        if condition := self.scene.condition(query.target):
-            return f", but the server{condition.removeprefix(query.target)}"
+        if self.scene.condition(query.target):
+            return f", but the server is {self.scene.status_word(query.target)}"
         return ", but the link is cut" if self.scene.is_cut(query.source, query.target) else ""
 
     def _time_reply(self, event: Event, state: dict[str, Any]) -> Said:
@@ -150,7 +152,7 @@ class Times(Teller):
                        f"{state['average']} ms.")
         fields = self.reading.messages[event.message or 0].fields
         return say("The client receives a reply",
-                   f"It carries {', '.join(f'{name} = {_ms(value)}' for name, value in fields.items())}.")
+                   f"It carries {', '.join(f'{name} = {_ms(value)}' for name, value in fields.items())}.", Kind.ARRIVAL)
 
 
 def _is_interval(display: Any) -> bool:

@@ -32,7 +32,7 @@ class Transactions(SoleTeller):
         return tell_plainly(self.facts, event, node, values=False)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if not isinstance(said, TurningPoint) or said.kind != "decides" or event.node not in self.nodes:
+        if not isinstance(said, TurningPoint) or said.series != "decides" or event.node not in self.nodes:
             return None
         votes = self.scene.nodes[event.node].state.get("prepared")
         if not isinstance(votes, (dict, list)):

@@ -65,7 +65,8 @@ class Transfers(SoleTeller):
             objection = f"It had already {old['state']} the transfer, but is prepared again."
         elif vote.fields["yes"] and old.get("state") == "new" and old.get("balance", price) < price:
             objection = f"But its balance of {old['balance']} is too low to pay {price}."
-        sends = self.facts.unless_stopped(me, vote.target, f"It is {state} and sends its vote to {vote.target}")
+        does = f"It is {state} and sends its vote to {vote.target}"
+        sends = self.facts.unless_stopped(me, vote.target, does, as_it=True)
         said, is_odd = say(headline, objection or sends), bool(objection)
         return turning(said, "votes", me, objection, major=is_odd or not vote.fields["yes"], why=is_odd)
 
@@ -86,11 +87,11 @@ class Transfers(SoleTeller):
             if (was, state) == ("asking", "aborted"):
                 said = say(f"{me} restarts and aborts the transfer", "It finds no decision on its disk.")
         elif state == "aborted" != was and "change" in got and self.scene.nodes[me].state["balance"] < -got["change"]:
-            said = say(said[0], f"Its balance is too low to pay {-got['change']}.")
+            said = said.with_reason(f"Its balance is too low to pay {-got['change']}.")
         elif state == was or str(state) not in DECIDES:
             return None
         elif event.kind == "timer" and event.detail == "votes":
-            said = say(said[0], "Not all votes have arrived in time.")
+            said = said.with_reason("Not all votes have arrived in time.")
         elif event.kind == "timer" and was == "prepared":
             doubt = "It voted yes and does not know the decision."
             total = f"The accounts total {sum(self._balances())} euros."
@@ -99,7 +100,7 @@ class Transfers(SoleTeller):
             lacking = [name for name in self.nodes if name != me and name not in self._agreed]
             said = say(said[0], f"But it has no yes from {listed(lacking)}." if lacking else "Every account voted yes.")
         elif got.get("yes") is False:
-            said = say(said[0], f"{sender} voted no, and a single no is enough to abort.")
+            said = said.with_reason(f"{sender} voted no, and a single no is enough to abort.")
         else:
             return None
         return turning(said, "decides", me, state, major=True, why=True)

@@ -8,7 +8,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, say
+from ..words import Kind, Said, say
 from .chats import lines_of, quoted
 from .teller import Facts, Teller, TurningPoint, turning
 
@@ -38,11 +38,11 @@ class Vectors(Teller):
             return say(f"{me} writes {text}", f"The message carries the timestamp {stamp}.")
         if "hold_back" not in node.shown_as:
             said = say((f"{me} receives {text}, stamped {stamp}", f"{me} receives {text}"),
-                       f"{me}'s clock goes from {old.get('clock')} to {clock}.")
+                       f"{me}'s clock goes from {old.get('clock')} to {clock}.", Kind.ARRIVAL)
             return turning(said, "merges clocks", me, text, why=True, times=4)
         if freed := [quoted(other["text"]) for other in shown if other["text"] != line["text"]]:
             said = say(f"{me} receives {text}", (f"Now the window also shows {listed(freed)}, which had to wait.",
-                                                 "Now the window also shows messages that had to wait."))
+                                                 "Now the window also shows messages that had to wait."), Kind.ARRIVAL)
             return turning(said, "releases", me, major=True, why=True, times=2)
         if any(held["text"] == line["text"] for held in lines_of(node.fields, "held")):
             reason = self._lacks(me, clock, line) or f"Its timestamp is {stamp}, and {me}'s clock is {clock}."
@@ -52,7 +52,7 @@ class Vectors(Teller):
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if not isinstance(said, TurningPoint) or said.kind != "merges clocks":
+        if not isinstance(said, TurningPoint) or said.series != "merges clocks":
             return None
         me, stamp = str(event.node), self.reading.messages[event.message or 0].fields["stamp"]
         old, clock = self.facts.before[me].get("clock", []), self.scene.nodes[me].fields["clock"]
@@ -60,7 +60,7 @@ class Vectors(Teller):
             return None
         merged = [max(counts) + (peer == me) for peer, *counts in zip(self.scene.servers, old, stamp)]
         rule = f": the entrywise maximum, plus 1 for {me}" if clock == merged else f", but merging gives {merged}"
-        return said.retold(say(said[0], (f"The clock becomes {clock}{rule}.", said[1])))
+        return said.retold(said.with_reason((f"The clock becomes {clock}{rule}.", said[1])))
 
     def tell_situation(self) -> str | None:
         for me in filter(self.scene.is_up, self.nodes):

@@ -10,7 +10,7 @@ from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
 from ..waiting import awaited, locks, request_stamp, triples, unheard, wait_for_edges
-from ..words import Said, say
+from ..words import Kind, Said, say
 from .chats import quoted
 from .teller import Facts, Teller, TurningPoint, turning
 
@@ -44,7 +44,7 @@ class TotalOrders(Teller):
         if event.message is None:
             return None
         record = self.reading.messages[event.message]
-        return say(f"{me} receives `{record.type}` from {record.source}", reason)
+        return say(f"{me} receives `{record.type}` from {record.source}", reason, Kind.ARRIVAL)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said is None or event.node not in self.nodes or event.kind != "deliver":
@@ -57,7 +57,7 @@ class TotalOrders(Teller):
         acks = self.facts.sent_in.get(event.id)
         reason = (f"It acknowledges the update with timestamp {acks[0].fields.get('stamp')}." if acks
                   else "It does not send an ack.")
-        return turning(say(said[0], reason), "queues update", bool(acks), why=True)
+        return turning(said.with_reason(reason), "queues update", bool(acks), why=True)
 
     def _delivery(self, m: MessageRecord, done: list[Any], said: Said) -> Said:
         """Tells why the last update of `done` is delivered now, or why in this place."""
@@ -76,7 +76,7 @@ class TotalOrders(Teller):
             tie = f"Two updates have the same timestamp. The {rule} sender ID, {done[-2][1]}, goes first."
             if tie != self._tie:
                 reason = self._tie = tie
-        return turning(say(said[0], reason), "delivers", m.target, text, major=is_first, why=True, times=6)
+        return turning(said.with_reason(reason), "delivers", m.target, text, major=is_first, why=True, times=6)
 
     def tell_situation(self) -> str | None:
         running = {me: self.scene.nodes[me].fields for me in self.nodes if self.scene.is_up(me)}
@@ -131,7 +131,7 @@ class Mutexes(Teller):
         record = self.reading.messages[event.message]
         if record.type == "Reply" and awaited(fields):
             return say(f"{me} receives `Reply` from {sender}",
-                       f"It is still waiting for a reply from {few(awaited(fields))}.")
+                       f"It is still waiting for a reply from {few(awaited(fields))}.", Kind.ARRIVAL)
         if record.type != "Request":
             return None
         lock = str(record.fields.get("lock"))
@@ -159,7 +159,7 @@ class Mutexes(Teller):
             if m.fields.get("lock") in wanted:
                 replies = event.id in self.facts.sent_in
                 reason = _priority(m, request_stamp(fields, m.fields["lock"]), replies) or said[1]
-                return turning(say(said[0], reason), "compares requests", me, m.source, major=not replies, why=True)
+                return turning(said.with_reason(reason), "compares requests", me, m.source, major=not replies, why=True)
         if isinstance(said, TurningPoint) or not wanted or "mine" not in changed_state(event):
             return None
         reason, own = "", request_stamp(fields, wanted[0])
@@ -169,7 +169,7 @@ class Mutexes(Teller):
                 reason = f"It has seen {other}'s timestamp {seen}, but its clock has not moved past that."
             elif other != me and wanted[0] in locks(theirs, "wanted") and seen != request_stamp(theirs, wanted[0]):
                 reason = f"{other} has already requested the lock, but that request has not reached {me}."
-        return turning(say(said[0], reason), "asks for lock", event.id, why=True, times=6)
+        return turning(said.with_reason(reason), "asks for lock", event.id, why=True, times=6)
 
     def tell_situation(self) -> str | None:
         alive = {me: self.scene.nodes[me].fields for me in self.nodes

@@ -4,7 +4,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
-from ..words import Said, say
+from ..words import Kind, Said, say
 from .log_turns import list_commands
 from .teller import Teller, term_words, turning
 
@@ -29,8 +29,8 @@ class Walkthrough(Teller):
             said = say(headline, "Each candidate has only its own vote, because the others refused.")
         elif "role" in changed and node.leads and node.term == 1 and (voter := self.facts.sender(event)):
             return self._wins(node, voter, said[0])
-        elif said[0].startswith(f"{node.id} votes for"):
-            said = say(said[0], f"{node.id} has used its only vote in this term and resets its timer.")
+        elif said.kind == Kind.VOTE:
+            said = said.with_reason(f"{node.id} has used its only vote in this term and resets its timer.")
         else:
             return None
         return turning(said, "walkthrough", said[0], why=True, times=10)

@@ -77,7 +77,7 @@ def storyboard(
     *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
     captions = [_caption(facts, says, event, scene) for event, scene in zip(frames, scenes, strict=True)]
     if asking:
-        captions = [(fact, "") for fact, _ in captions]
+        captions = [Said((fact, "")) for fact, _ in captions]
     paragraph = _paragraph(reading, is_observed, frames, captions, "" if asking else _ending(last, facts), note)
     declared = wording(reading.trace, system)
     declared.quorums = quorums or {}
@@ -189,9 +189,9 @@ def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Sc
     leaders = scene.leaders()
     if leaders:
         committed = max((c["index"] for c in facts["commits"] if c["event"] <= event), default=0)
-        return _leads(leaders[0]), f"Just before the first fault, {_entries(committed)} committed."
+        return Said((_leads(leaders[0]), f"Just before the first fault, {_entries(committed)} committed."))
     earlier = [e for e in says if e <= event]
-    return says[earlier[-1]] if earlier else ("The run begins", "")
+    return says[earlier[-1]] if earlier else Said(("The run begins", ""))
 
 
 def _leads(leader: NodeScene) -> str:

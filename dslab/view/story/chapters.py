@@ -10,7 +10,7 @@ from dslab.sim import Event
 
 from ..sentences.faults import request_headline
 from ..sentences.teller import Facts, TurningPoint
-from ..words import say
+from ..words import Kind
 from .general import FAULTS, GENERAL, STEP, is_intervention, tell_step
 from .requests import recall_request, tell_request
 from .standing import LONG_WAIT_US
@@ -71,13 +71,13 @@ class Chapters:
     def choose(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
         """Takes the next turning point of the draft. Returns it as it is told, or None."""
         chosen = self._choose(event, turn)
-        if chosen is None or (chosen == self._latest and chosen.kind != GENERAL and event.id not in self._own):
+        if chosen is None or (chosen == self._latest and chosen.series != GENERAL and event.id not in self._own):
             return None
         if event.kind == "invoke" and chosen[0] == request_headline(event) and not chosen.why:
             chosen = chosen.retold(tell_request(self._facts, event))
         self._latest = chosen
         self._in_sight.append(event.id)
-        if chosen.kind == STEP:
+        if chosen.series == STEP:
             return chosen.retold(tell_step(self._facts, event, chosen))
         return self._without_repeated_reason(event, chosen)
 
@@ -124,17 +124,17 @@ class Chapters:
             if event.kind == "link":
                 return self._links.allows(event.time_us)
             return (self._faults if event.kind in FAULTS else self._on_messages).allows(event.time_us)
-        if turn.kind == GENERAL:
+        if turn.series == GENERAL:
             is_recent = 0 < self._start_us - event.time_us < LONG_WAIT_US  # the lab opens on what it has done
             return event.kind == "start" or is_recent or self._requests.allows(event.time_us)
-        if turn.kind == STEP:
+        if turn.series == STEP:
             is_routine = not turn.why and turn.news in self._known_steps  # it changes nothing
             self._known_steps.add(turn.news)
             return not is_routine and self._is_new(STEP + turn.news, "", 1) and self._steps.allows(event.time_us)
-        return self._is_new(turn.kind, turn.news, turn.times)
+        return self._is_new(turn.series, turn.news, turn.times)
 
-    def _is_new(self, kind: str, news: str, times: int) -> bool:
-        alike = self._told.setdefault(kind, [])
+    def _is_new(self, series: str, news: str, times: int) -> bool:
+        alike = self._told.setdefault(series, [])
         if len(alike) >= times or news in alike:
             return False
         alike.append(news)
@@ -143,7 +143,7 @@ class Chapters:
     def _reply(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
         """A reply is told if its request was, or if it is late. It names a request that is out of sight."""
         request, was_told = self._asked.pop(event.node)
-        if turn.kind != GENERAL:
+        if turn.series != GENERAL:
             return turn if self._is_news(event, turn) or was_told else None
         if request.id in self._in_sight:
             return turn
@@ -151,9 +151,9 @@ class Chapters:
             is_late = event.time_us - request.time_us >= LONG_WAIT_US
             if not is_late or not self._is_new("late reply", str(event.node), MOST_LATE_REPLIES):
                 return None
-        if any(f"{word} `{request.detail['command']}`" in turn[0] for word in ("write", "for")):
-            return turn  # the headline names the request
+        if turn.kind == Kind.NAMED_RESULT:
+            return turn
         recalled = recall_request(self._facts, request)
         result = turn.told[1]  # told only if it is too long for the headline
         reasons = (f"{result} {recalled}", result) if result else recalled
-        return turn.retold(say(turn[0], reasons))
+        return turn.retold(turn.with_reason(reasons))

@@ -82,11 +82,11 @@ class Draft:
         if said is None:
             return self._loss(event) if event.kind == "drop" else None
         if isinstance(said, TurningPoint):
-            return self._retry(str(event.node), said) if said.kind == RETRY else said
+            return self._retry(str(event.node), said) if said.series == RETRY else said
         turn = general_turn(self.facts, event, said, event.node in self._with_topic)
-        if turn and turn.kind == STEP and event.message is not None:
+        if turn and turn.series == STEP and event.message is not None:
             turn = self._arrival(turn, self.facts.reading.messages[event.message])
-        if turn and turn.kind == STEP and event.node in self._wording.captions and changed_state(event):
+        if turn and turn.series == STEP and event.node in self._wording.captions and changed_state(event):
             return caption_turn(self.facts, event, turn, self._wording)
         return turn
 

@@ -11,10 +11,10 @@ from dslab.sim import Event
 
 from ..scene import ignored
 from ..sentences.teller import TurningPoint, turning
-from ..words import SITUATION, Said, plain_text
+from ..words import SITUATION, Kind, Rank, Said, plain_text, say
 from .chapters import IN_SIGHT, Chapters
 from .draft import Draft
-from .general import FAULTS, GENERAL, bare_headline, is_intervention, together
+from .general import FAULTS, GENERAL, TIME_PASSES, bare_caption, is_intervention, together
 from .verdicts import GOAL, Decided, tell_goal, tell_violation
 
 MOST_SITUATIONS = 200  # in a chapter; a line that keeps changing is left empty
@@ -57,31 +57,30 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
 
     def cause(number: int) -> Said:
         turn = turns.get(number) or drafted.get(number)
-        if turn and turn.kind == GENERAL:
+        if turn and turn.series == GENERAL:
             return turn.told
         caption = None if number in draft.lulls else says.get(number)
-        return turn or caption or (bare_headline(draft.facts, events[number]), "")
+        return turn or caption or bare_caption(draft.facts, events[number])
 
     broken = {verdict.event: verdict for verdict in reversed(reader.verdicts) if verdict.is_broken}
     for number, verdict in broken.items():
-        said, bare = cause(number), bare_headline(draft.facts, events[number])
-        if events[number].kind == "timer" and said == (bare, ""):
-            said = "Time passes", ""  # a routine timer need not be the cause
+        said, bare = cause(number), bare_caption(draft.facts, events[number])
+        if events[number].kind == "timer" and said == bare:
+            said = TIME_PASSES  # a routine timer need not be the cause
         elif events[number].kind == "complete":  # the red sentence says what is wrong with it
-            bare = f"{events[number].node} receives its result"
-            said = bare, ""
+            said = bare = say(f"{events[number].node} receives its result", "", Kind.RESULT)
         elif events[number].kind not in ("timer", "deliver"):  # a fault or a request has no plainer name
-            bare = said[0]
+            bare = said
         turns[number] = tell_violation(verdict, said, bare)
     for verdict in reader.verdicts:
         if verdict.is_broken:
             continue
         if all(events[number].time_us != events[verdict.event].time_us for number in turns):
             told = drafted.get(verdict.event)
-            if told and told.kind == GENERAL and told.why and events[verdict.event].kind == "complete":
+            if told and told.series == GENERAL and told.why and events[verdict.event].kind == "complete":
                 turns[verdict.event] = told  # its reason holds a long result, which the goal would displace
             else:
-                turns[verdict.event] = tell_goal(verdict, cause(verdict.event)[0])
+                turns[verdict.event] = tell_goal(verdict, cause(verdict.event))
     situations = _situations(draft, chapters.beginnings, _unseen_faults(draft, opening))
     return {"turns": for_the_browser(turns), "situations": list(situations)}
 
@@ -90,7 +89,8 @@ def for_the_browser(turns: Mapping[int, TurningPoint]) -> list[dict[str, Any]]:
     """Returns turning points as static/time/story.js reads them."""
     return [
         {"event": number, "headline": turn[0], "reason": turn.told[1], "major": turn.major}
-        | ({"goal": True} if turn.kind == GOAL else {})
+        | ({"rank": turn.rank} if turn.rank != Rank.ORDINARY else {})
+        | ({"goal": True} if turn.series == GOAL else {})
         for number, turn in sorted(turns.items())
     ]
 
@@ -98,7 +98,7 @@ def for_the_browser(turns: Mapping[int, TurningPoint]) -> list[dict[str, Any]]:
 def _without_hints(turns: Mapping[int, TurningPoint], says: Mapping[int, Said]) -> dict[int, TurningPoint]:
     """A topic's own headline may name a cause, which answers a prediction. That of a caption never does."""
     return {
-        number: turn.retold((turn[0] if turn.kind == GENERAL else says[number][0], ""))
+        number: turn.retold((turn if turn.series == GENERAL else says[number]).with_reason(""))
         for number, turn in turns.items()
         if number in says
     }

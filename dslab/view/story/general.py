@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from dslab.sim import Event, MessageRecord
 from dslab.sim.topology import link_words
 from dslab.sim.verbs import VERB_OF_EVENT
@@ -14,14 +12,15 @@ from ..gloss import short_name
 from ..scene import changed_state
 from ..sentences.faults import TELL, link_changes
 from ..sentences.teller import Facts, TurningPoint, turning
-from ..words import HEADLINE, Said, as_written, fit, number_word, say
+from ..words import HEADLINE, Kind, Said, as_written, fit, number_word, say
 
-GENERAL, STEP = "(general)", "(step)"  # kinds that `Chapters` rations by rules of its own
+GENERAL, STEP = "(general)", "(step)"  # series that `Chapters` rations by rules of its own
 ON_MESSAGES = frozenset({"hold", "release", "delay", "duplicate", "deliver_now", "delay_next"})
 FAULTS = frozenset(TELL) - ON_MESSAGES - {"request", "invoke", "drop"}  # and their repairs
 MINOR = frozenset(kind for kind, verb in VERB_OF_EVENT.items() if verb.shown.weight == "minor")
 SET_UP_US = 1_000  # faults until then set the stage, and play does not linger at them
 MOST_CAPTIONS = 5  # in a chapter, for one kind of step
+TIME_PASSES = say("Time passes", "", Kind.UNEXPLAINED)
 PLURALS = {kind: verb.shown.together for kind, verb in VERB_OF_EVENT.items() if verb.shown.together}
 
 
@@ -71,45 +70,46 @@ def caption_turn(facts: Facts, event: Event, step: TurningPoint, wording: Wordin
 
 def tell_step(facts: Facts, event: Event, step: TurningPoint) -> Said:
     """Adds what a step sends. That it sends nothing, or no reply, is often why a run is stuck."""
-    headline, change = step[0], step.told[1] if changed_state(event) else ""
+    change = step.told[1] if changed_state(event) else ""
     sent, sender = facts.sent_in.get(event.id, []), facts.sender(event)
     targets: dict[str, dict[str, None]] = {}
     for record in sent:
         what = "a reply" if record.type == "ClientReply" else f"`{record.type}`"
         targets.setdefault(what, {})["itself" if record.target == event.node else record.target] = None
     sends = listed([f"{what} to {listed(list(names))}" for what, names in targets.items()]) or "nothing"
-    choices = [f"It sends {sends}."]
+    said, choices = step.told, [f"sends {sends}."]
     if sender in facts.scene.clients and facts.reading.messages[event.message or 0].type == "ClientRequest":
-        headline = f"{event.node} receives {sender}'s request"
+        said = say(f"{event.node} receives {sender}'s request", "", Kind.ARRIVAL)
         if sent and all(record.target != sender for record in sent):
             choices = [
-                f"It sends {sends}, but does not reply yet.",
-                f"It sends `{sent[0].type}`, but does not reply yet.",
+                f"sends {sends}, but does not reply yet.",
+                f"sends `{sent[0].type}`, but does not reply yet.",
             ]
     subjects = (f"{change} The node", f"{change} It") if change else ("It",)
-    reasons = [subject + choice.removeprefix("It") for choice in choices for subject in subjects]
-    return say(headline, (*reasons, step.told[1]))
+    reasons = [f"{subject} {choice}" for choice in choices for subject in subjects]
+    return said.with_reason((*reasons, step.told[1]))
 
 
 def overtaken(step: TurningPoint, record: MessageRecord, by: MessageRecord) -> TurningPoint:
     """Tells the step of a message that arrives after a later one on its link."""
     cause = f"A later `{by.type}` from {by.source} overtook this message."
-    said = say(step[0], (f"{cause} {step.told[1]}".rstrip(), cause))
+    said = step.with_reason((f"{cause} {step.told[1]}".rstrip(), cause))
     return turning(said, "overtaken", record.type, by.type, why=True, times=2)
 
 
-def bare_headline(facts: Facts, event: Event) -> str:
-    """Tells an event that has no caption."""
+def bare_caption(facts: Facts, event: Event) -> Said:
+    """Tells an event that has no caption, without a reason."""
     if event.kind == "timer":
-        return fit(HEADLINE, f"{event.node}'s {event.detail} timer expires", f"{event.node}'s timer expires")
+        return say((f"{event.node}'s {event.detail} timer expires", f"{event.node}'s timer expires"), "", Kind.TIMER)
     if event.kind == "drop":
-        return lost_message(facts, event, major=False)[0]
+        return lost_message(facts, event, major=False).with_reason("")
     if event.kind == "deliver":
         record = facts.reading.messages[event.message or 0]
         noun = {"ClientRequest": "request", "ClientReply": "reply", "Line": "message"}.get(record.type)
         message = f"{record.source}'s {noun}" if noun else short_name(record)
-        return fit(HEADLINE, f"{event.node} receives {message}", f"{event.node} hears from {facts.sender(event)}")
-    return fit(HEADLINE, f"{event.node} takes a step") if event.node else "Time passes"
+        headlines = f"{event.node} receives {message}", f"{event.node} hears from {facts.sender(event)}"
+        return say(headlines, "", Kind.ARRIVAL)
+    return say(f"{event.node} takes a step", "", Kind.UNEXPLAINED) if event.node else TIME_PASSES
 
 
 def lost_message(facts: Facts, event: Event, major: bool) -> TurningPoint:
@@ -162,16 +162,15 @@ def _links(events: list[Event]) -> Said | None:
     if events[0].kind != "link":
         does = "are cut" if events[0].kind == "cut" else "are restored"
     elif changes and all(other == changes for other in settings.values()):
-        verb, _, rest = changes[0].partition(" ")
-        does = f"now {verb.removesuffix('s')} {rest}"
+        does = f"now {link_changes(events[0].detail, plural=True)[0]}"
     else:
-        each = [f"{link_words(*link)} {changed[0]}" for link, changed in settings.items() if changed]
-        arrows = re.sub(r"the link from (\S+) to ", r"\1 → ", listed(each))
+        names = {link: link_words(*link) if "*" in link else " → ".join(link) for link in settings}
+        each = [f"{names[link]} {changed[0]}" for link, changed in settings.items() if changed]
         return say(
             (f"{links} get new settings", f"{links} are changed", "Several links get new settings"),
-            (f"Now {arrows}.", "") if each else "",
+            (f"Now {listed(each)}.", "") if each else "",
         )
     headline = fit(HEADLINE, f"{links} {does}", f"{links} {does.removeprefix('now ')}", f"Several links {does}")
     if any(end == "*" or end in headline.split() for link in settings for end in link):
-        return headline, ""
+        return say(headline, "")
     return say(headline, (f"They go {listed([f'from {source} to {target}' for source, target in settings])}.", ""))

@@ -40,7 +40,7 @@ def tell_request(facts: Facts, request: Event) -> Said:
         whole = f"{client} asks {server}{':' if command.endswith('?') else ' to run'} {task}"
     short = f"{client} asks {server}: `{command}`" if task.startswith("`") else whole
     headline, reason = say((whole, short, f"{client} sends {server} a request"), f"The request is {task}.")
-    return headline, "" if headline in (whole, short) else reason
+    return say(headline, "" if headline in (whole, short) else reason)
 
 
 def recall_request(facts: Facts, request: Event) -> str:
@@ -57,4 +57,4 @@ def tell_retry(facts: Facts, client: str, said: Said) -> Said:
     failed = f"Its request {_task(facts, server, before['command'])} got no result"
     why = facts.scene.silence(client, server)
     whole = f"{failed}, and {with_pronoun(client, why)}." if why else f"{failed} from {server} in time."
-    return say(said[0], (whole, f"{failed}.", said[1]))
+    return said.with_reason((whole, f"{failed}.", said[1]))

@@ -24,6 +24,7 @@ from dslab.view.still.canvas import Canvas
 from dslab.view.still.captions import Lettering
 from dslab.view.still.islands import sides_of
 from dslab.view.still.picture import FRAME, cluster, draw_cluster
+from dslab.view.words import Kind
 
 LESSON = [
     {"at": 300, "do": "request", "command": "x=1"},
@@ -82,10 +83,10 @@ def test_the_moments_of_the_lesson_are_drawn() -> None:
     says = narrate(reading)
     assert 4 <= len(frames) <= 6 and frames == sorted(frames)
     kinds = [reading.events[event].kind for event in frames]
-    headlines = [says[event][0] for event in frames if event in says]
+    told = {says[event].kind for event in frames if event in says}
     assert frames[kinds.index("crash")] - 1 == frames[0] and "restart" in kinds
-    assert any("votes for term" in h for h in headlines) and any("wins term" in h for h in headlines)
-    assert any("commits entry 2" in h for h in headlines)
+    assert {Kind.VOTE_COUNT, "wins"} <= told
+    assert any(commit["index"] == 2 and commit["event"] in frames for commit in survey(reading)["commits"])
 
 
 def test_the_paragraph_says_what_the_picture_shows() -> None:

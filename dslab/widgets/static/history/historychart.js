@@ -9,7 +9,7 @@ import { historyPicture } from "./historypicture.js";
 /**
  * @typedef {object} HistoryChart A history as Python sends it. Places along time are in the chart's own units.
  * @property {string[]} lanes the clients
- * @property {{lane: number, label: string, says: string, status: string, from: number, to: number | null}[]} operations
+ * @property {{lane: number, label: string, does: string, says: string, status: string, from: number, to: number | null}[]} operations
  * @property {number} width
  * @property {boolean} clock whether times are shown
  * @property {[moment: number, units: number, us: number][]} marks

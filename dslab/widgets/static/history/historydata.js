@@ -26,7 +26,7 @@ export function knownChart(chart, known, broken = null) {
   const operations = chart.operations.map((op, i) => {
     if (op.invoked > known) hidden.add(i);
     const open = op.completed === null || op.completed > known;
-    return open && op.completed !== null ? { ...op, to: null, completed: null, status: "unknown", label: op.asked ?? op.label, says: op.asks ?? op.says } : op;
+    return open && op.completed !== null ? { ...op, to: null, completed: null, status: "unknown", label: op.asked ?? op.label, does: op.tries ?? op.does, says: op.asks ?? op.says } : op;
   });
   const told = broken === null || broken <= known;
   // The order up to the last answer that is known: nothing that begins later can stand before it.
@@ -71,7 +71,7 @@ export function judgePoints(chart, placed) {
     const fail = (text) => ({ order, values, wrong: i, missing, done: false, text });
     if (earlier !== undefined) return fail(`${chart.lanes[operations[i].lane]} performed another operation first, so that one must come earlier: ${operations[earlier].says}.`);
     const next = table.steps[state]?.[i] ?? -1;
-    if (next < 0) return fail(`“${sentence(operations[i].says)}” does not fit at position ${k + 1}. ${k ? `After “${sentence(operations[order[k - 1]].says)}”` : "At the beginning"}, the value is ${values.at(-1) ?? table.states[0]}.`);
+    if (next < 0) return fail(`“${operations[i].does}” does not fit at position ${k + 1}. ${k ? `After “${operations[order[k - 1]].does}”` : "At the beginning"}, the value is ${values.at(-1) ?? table.states[0]}.`);
     state = next;
     values.push(table.states[state]);
   }
@@ -81,8 +81,6 @@ export function judgePoints(chart, placed) {
   const letters = order.map((i) => operations[i].name ?? "").join("");
   return { ...fine, done: true, text: `That works: ${letters ? `the order "${letters}"` : "this order"} explains every result.` };
 }
-
-const sentence = (says) => says.split(";")[0];
 
 /** The verdict in words, as far as it is known. */
 export function verdictText(chart) {

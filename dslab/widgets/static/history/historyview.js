@@ -88,8 +88,8 @@ export function createHistoryView(ctx) {
     seen.set(store.branch.id, until);
     const width = roomOf(el) - 30;
     known = knownChart(whole, until, store.asking ? Infinity : whole.broken ?? null);
-    // What follows the semicolon says what a missing answer means.
-    if (store.asking) known.operations = known.operations.map((op) => ({ ...op, says: op.says.split(";")[0] }));
+    // `says` adds what a missing answer means.
+    if (store.asking) known.operations = known.operations.map((op) => ({ ...op, says: op.does }));
     if (selected !== null && (!known.operations[selected] || known.hidden.has(selected))) selected = null;
     const look = JSON.stringify([wish.name, store.branch.id, store.branch.until_us, until, width, selected, store.layout, store.asking]);
     const at = unitsAt(known.marks, frame.event, frame.time_us);

@@ -3,13 +3,13 @@
 import { clockText, countText } from "../shared/format.js";
 import { violationsOf } from "../time/moments.js";
 import { isAtCheckedFailure, isCheckedRun } from "../shared/checked.js";
+import { RANK } from "../shared/trace.js";
 import { LISTED, isFailure, storyAt } from "../time/story.js";
 import { asLine, leadAt } from "./lead.js";
 /** @import { Store, Why } from "../shared/context.js" */
 /** @import { Turn } from "../time/story.js" */
 
-// Headlines that any event can have, and the titles of a proof's lines; see view/story/verdicts.py.
-const ROUTINE = /^\S+ (receives|hears from|takes a step)|timer expires$|^Time passes$/;
+// The titles of a proof's lines; see view/story/verdicts.py.
 const OF_A_PROOF = /^(Step|Lemma) [\d.]+$/;
 /** @type {import("./lead.js").Lead} */
 const ONLY_THE_FAILURE = ["", ""]; // the red sentence of panels/chips.js stands alone
@@ -84,9 +84,9 @@ export function wordsAt(store, spec) {
  */
 function namingViolation({ branch, trace }, spec, turn) {
   const verdict = violationsOf(branch).find(({ event }) => event === turn.event);
-  if (!verdict || !ROUTINE.test(turn.headline)) return turn;
+  if (!verdict || (turn.rank ?? RANK.ordinary) > RANK.bare) return turn;
   const [deed] = trace.says(turn.event) ?? [];
-  if (deed && !ROUTINE.test(deed)) return { ...turn, headline: deed };
+  if (deed && trace.rank(turn.event) > RANK.bare) return { ...turn, headline: deed };
   const title = spec.properties?.find(({ name }) => name === verdict.name)?.title;
   const property = title ? `“${title}”` : "A property";
   const headline = OF_A_PROOF.test(title) ? `${title} of the proof fails` : `${property} is violated`;

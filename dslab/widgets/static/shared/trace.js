@@ -6,6 +6,8 @@
 // A node's `fields` and an event's `patch` hold only the attributes to which the `shown_as` of the node's class gives a
 // meaning (see sim/shown_as.py), so views may read them by name. `state` and `statePatch` hold all attributes.
 
+/** How much a headline tells. Python decides that; `Rank` in view/words.py explains each value. */
+export const RANK = { routine: 0, bare: 1, ordinary: 2, key: 3 };
 export const KEYFRAME_EVERY = 256;
 
 function chunkText(bytes) {
@@ -44,6 +46,7 @@ export function decodeChunk(bytes) {
       detail: e.d.map(payload),
       patch: e.p.map(payload),
       says: e.s.map((index) => (index < 0 ? null : says[index])),
+      rank: e.t.map((_, i) => raw.ranks?.[raw.first + i]),
       tallies: e.t.map((_, i) => raw.tallies?.[raw.first + i] ?? null),
     },
     messages: {
@@ -66,8 +69,9 @@ export function decodeChunk(bytes) {
 /** A chunk of a long run with its sentences, if they have come. */
 export function withWords(chunk, bytes) {
   if (!bytes) return chunk;
-  const { says, g, strings } = JSON.parse(chunkText(bytes));
-  return { ...chunk, events: { ...chunk.events, says }, messages: { ...chunk.messages, gloss: g.map((index) => strings[index]) } };
+  const { says, ranks, g, strings } = JSON.parse(chunkText(bytes));
+  const rank = says.map((_, i) => ranks?.[chunk.first + i]);
+  return { ...chunk, events: { ...chunk.events, says, rank }, messages: { ...chunk.messages, gloss: g.map((index) => strings[index]) } };
 }
 
 function joinColumns(parent, count, own) {
@@ -125,6 +129,7 @@ export function createTrace(events, messages, spec) {
     statePatch: (i) => events.patch[i] ?? [],
     patch: (i) => (declaredPatches[i] ??= declaredChanges(events.patch[i] ?? [], events.node[i], spec)),
     says: (i) => events.says[i] ?? null,
+    rank: (i) => events.rank?.[i] ?? RANK.ordinary,
     endUs: n ? events.time[n - 1] : 0,
     messages: {
       count: messages.from.length,

@@ -1,5 +1,5 @@
 // The tally of a server that waits for a quorum: a seat for each server that it needs, and beside it who has refused.
-// dslab/view/tallies.py does the counting.
+// dslab/view/tallies/ does the counting.
 
 import { s, setAttrs } from "../shared/format.js";
 import { latestNewsUs } from "../time/pace.js";
@@ -8,13 +8,13 @@ import { boldCaptionWidth, captionWidth } from "./labelboxes.js";
 /** @import { Box, Place, Scene } from "./types.js" */
 
 /**
- * @typedef {object} Tally as in tallies.py
+ * @typedef {object} Tally as in tallies/tally.py
  * @property {string} noun
  * @property {string} about
  * @property {string[]} counted
  * @property {number | null} need
  * @property {"waiting" | "reached" | "lost"} status
- * @property {string[]} refusals
+ * @property {[server: string, reason: string][]} refusals
  * @property {string} text
  */
 /** @typedef {Box & {kind: string, text: string}} TallyPiece */
@@ -69,7 +69,7 @@ export function tallyAt(trace, id, event, subject) {
  */
 export function spokenTally({ text, about, status, refusals }) {
   const count = status === "lost" ? `lost ${about} with ${text}` : `for ${about}: ${text}`;
-  return [count, ...refusals.map((refusal) => `no: ${refusal}`)].join("; ");
+  return [count, ...refusals.map(([server, reason]) => `no: ${server} ${reason}`)].join("; ");
 }
 
 /**
@@ -179,13 +179,12 @@ function seatPieces(tally, place, around, hasEmblem, isOnLanes) {
 function refusalPieces({ refusals }, place, around) {
   if (!refusals.length) return [];
   const radius = NODE.ring * place.scale;
-  const names = refusals.map((refusal) => refusal.split(" ")[0]);
   const forms = [
-    refusals.map((refusal) => `no: ${refusal}`),
-    refusals,
-    names.flatMap((name, i) => [`no: ${name}`, refusals[i].slice(name.length + 1)]),
-    names.map((name) => `no: ${name}`),
-    [`${names.length} refusals`],
+    refusals.map(([server, reason]) => `no: ${server} ${reason}`),
+    refusals.map(([server, reason]) => `${server} ${reason}`),
+    refusals.flatMap(([server, reason]) => [`no: ${server}`, reason]),
+    refusals.map(([server]) => `no: ${server}`),
+    [`${refusals.length} refusals`],
   ];
   for (const lines of forms.filter(({ length }) => length * REFUSAL_ROW <= 2 * radius + 8)) {
     const top = (-lines.length * REFUSAL_ROW) / 2;

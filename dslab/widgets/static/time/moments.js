@@ -1,11 +1,9 @@
 // The main moments of a run: the few at which a presenter's remote stops.
 
+import { RANK } from "../shared/trace.js";
 import { changesState, newsEvents } from "./pace.js";
 
 const MOST_MOMENTS = 8, ENOUGH_MOMENTS = 6, FEWEST_MOMENTS = 3, MOST_OF_A_KIND = 3;
-// Sentences of which view/keyframes.py makes pictures too, and those that any event can have.
-const TELLING = / discards | both believe |^Lookup done: | moves? from |^The printer prints |^The call ends /;
-const UNTELLING = /receives (?!(the|its|an empty) result)| timer expires/;
 
 /** At most `count` of a list, evenly apart; the last one is among them. */
 export function evenlyApart(list, count) {
@@ -22,10 +20,11 @@ export function mainEvents(branch, trace, from, to = Infinity) {
   const within = (event) => from < event && event <= to;
   const eventsOf = (list) => (list ?? []).map(({ event }) => event);
   const chosen = [...new Set(eventsOf(violationsOf(branch)))].filter(within);
-  const headline = (event) => trace.says(event)?.[0] ?? "";
-  const kindOf = (event) => headline(event).replace(/\d+/g, "");
+  const isRoutine = (event) => trace.rank(event) === RANK.routine;
+  // Headlines that differ only in their numbers would read as repetitions.
+  const patternOf = (event) => trace.says(event)?.[0].replace(/\d+/g, "") ?? "";
   const said = newsEvents(trace).flatMap((is, event) => (is && within(event) ? [event] : []));
-  const news = said.filter((event) => !UNTELLING.test(headline(event)) || changesState(trace, event));
+  const news = said.filter((event) => !isRoutine(event) || changesState(trace, event));
   const told = (branch.interesting ?? []).filter((event) => trace.says(event) && trace.kind(event) !== "invoke");
   const faults = told.filter((event) => !["deliver", "timer", "complete"].includes(trace.kind(event)));
 
@@ -38,9 +37,9 @@ export function mainEvents(branch, trace, from, to = Infinity) {
 
   const results = eventsOf([...branch.commits ?? [], ...branch.decisions ?? []]);
   for (const events of [eventsOf(branch.bookmarks), news.slice(-1), faults.filter(within).slice(0, 1)]) add(events, MOST_MOMENTS);
-  const telling = news.filter((event) => TELLING.test(headline(event)));
+  const telling = news.filter((event) => trace.rank(event) === RANK.key);
   for (const events of [eventsOf(branch.stations), telling, results, faults, told]) add(events, Math.min(MOST_MOMENTS, chosen.length + MOST_OF_A_KIND));
-  add(news.filter((event) => !UNTELLING.test(headline(event))), ENOUGH_MOMENTS, kindOf);
+  add(news.filter((event) => !isRoutine(event)), ENOUGH_MOMENTS, patternOf);
   add(news, ENOUGH_MOMENTS - 1);
   add(said, FEWEST_MOMENTS, Number);
   add([trace.n - 1], 1);

@@ -5,7 +5,7 @@ import { violationsOf } from "./moments.js";
 import { leadingCount, plainMsAt } from "./pace.js";
 /** @import { Store } from "../shared/context.js" */
 
-/** @typedef {{event: number, headline: string, reason: string, major: boolean, goal?: boolean, isVerdict?: boolean}} Turn */
+/** @typedef {{event: number, headline: string, reason: string, major: boolean, rank?: number, goal?: boolean, isVerdict?: boolean}} Turn */
 /** @typedef {{turns: Turn[], situations: [number, string][]}} Story */
 /**
  * @typedef {object} Sight how far the story has been told at a cursor
