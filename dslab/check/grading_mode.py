@@ -12,6 +12,7 @@ GRADING = "DSLAB_GRADING"               # "1" while a hand-in is graded
 HIDDEN_CHECK = "DSLAB_HIDDEN_CHECK"     # "1" during a hidden check
 FAILED_RUN = "DSLAB_FAILED_RUN"         # a file name, during a visible check
 BEING_BUILT = "DSLAB_BEING_BUILT"       # set by `build`: the notebook that it runs; the saved one is older, or missing
+NO_VIRTUAL_TIME = "the program can't run in virtual time"  # self-grading looks for this in a stored result's message
 
 
 def is_grading() -> bool:

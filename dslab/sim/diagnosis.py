@@ -17,6 +17,7 @@ from .timers import split_timer
 
 HERE = Path(__file__).parent
 ROUTINE = ("deliver", "timer", "write", "drop")
+REPEATING = "These messages keep repeating:"  # a report keeps the line breaks that follow it
 STORM_EVENTS = 8_000        # without an action or a client's result, before a run can count as a storm
 STORM_COPIES = 10           # of one message that are on one link at the same time
 STORM_WAIT_US = 2_500_000   # of a client, while nothing is broken
@@ -35,6 +36,7 @@ def explained(sim: Engine, error: DslabError, origin: BaseException | None = Non
     if system and not calls and type(error) in (NodeError, BudgetError) and (
             blame := blame_option(system.options, system.classes.values())):
         told = type(error)(f"{blame}\nThat is the likely cause of this error: {told}")
+    told.coded(error.code, error.subject)
     told.trace = sim.recorder.trace(sim.now_us) if sim.recorder else None
     if calls:
         told.add_note("\n".join(calls))
@@ -123,7 +125,7 @@ def what_goes_round(sim: Budgeted) -> str:
                     if 10 * number >= max(counts.values()))
     stopped = f"the run was stopped after {min(sim.budget, sim.events_done):,} events"
     if cycle := _message_cycle(sim):
-        return "\n".join([f"{stopped}. These messages keep repeating:", *cycle,
+        return "\n".join([f"{stopped}. {REPEATING}", *cycle,
                           "  Each one triggers the next. Look for the value that should change to end this exchange"])
     return (f"{stopped}. These keep repeating: {top}. Look for two handlers that reply to each other forever, or a "
             "timer that is set to 0 ms")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Self
 
 from .frames import prepare_post_mortem
 
@@ -27,6 +27,13 @@ class DslabError(Exception):
 
     trace: Any
     place = ""
+    code = ""
+    subject = ""
+
+    def coded(self, code: str, subject: str = "") -> Self:
+        """Records what the error's text means, as `wording.Coded` does for a sentence, and returns the error."""
+        self.code, self.subject = code, subject
+        return self
 
     def _render_traceback_(self) -> list[str]:      # IPython calls this in place of its own traceback
         prepare_post_mortem(self, self)

@@ -210,7 +210,8 @@ class Node:
             raise NodeError(f"timer {(name, *arguments)!r} does not match the parameters of its handler: {remedy}")
         timers = [m[3:-8] for m in dir(cls) if m.startswith("on_") and m.endswith("_timeout")]
         near = difflib.get_close_matches(str(name), timers, n=1)
-        raise NodeError(f"timer {name!r} has no handler: " + (f"did you mean {near[0]!r}?" if near else remedy))
+        advice = f"did you mean {near[0]!r}?" if near else remedy
+        raise NodeError(f"timer {name!r} has no handler: {advice}").coded("no-timer-handler", str(name))
 
     @classmethod
     def message_handler(cls, message_class: type, receiver: str, sender: str) -> str:
@@ -220,15 +221,15 @@ class Node:
             NodeError: the class has no such method; says what to write.
         """
         method = handler_name(message_class)
+        name = message_class.__name__
         if callable(handler := getattr(cls, method, None)):
             if NOT_FOR_MESSAGES.fullmatch(method) and not _takes(handler, 2):
-                name = message_class.__name__
                 raise NodeError(f"{receiver} received a {name} from {sender}, but {_purpose(method)}: rename the "
                                 f"message, say to {name}Message, and write `def {method}_message(self, sender, m):`")
             return method
         retry = ". A client that gets no reply tries the next server" * (method == "on_client_request")
-        raise NodeError(f"{receiver} received a {message_class.__name__} from {sender} but class {cls.__name__} has no "
-                        f"handler for it: write `def {method}(self, sender, m):`{retry}")
+        raise NodeError(f"{receiver} received a {name} from {sender} but class {cls.__name__} has no handler for it: "
+                        f"write `def {method}(self, sender, m):`{retry}").coded("no-message-handler", name)
 
 
 def timer_callback(node: Node, name: str) -> Callable[[], None]:
@@ -304,7 +305,8 @@ def _without_runtime(cls: Any) -> Any:
 
 def _to_send(m: object) -> Message:
     if not isinstance(m, Message):
-        raise NodeError(f"`send` needs an instance of a @message class, not {short(m)}")
+        value = short(m).removeprefix(f"{type(m).__name__} ")
+        raise NodeError(f"`send` needs an instance of a @message class, not {short(m)}").coded("not-a-message", value)
     if not m._changeable:
         NEVER_COPIED.add(m.__class__)
     return own(m)
@@ -324,7 +326,8 @@ def check_shows(node: Node) -> None:
     for name in type(node).shows or ():
         if not hasattr(node, name):
             remedy = _replaced_durable(type(node), name) or f"set self.{name} in on_start"
-            raise NodeError(f"`shows` names {name!r}, which the node does not have: {remedy}")
+            error = NodeError(f"`shows` names {name!r}, which the node does not have: {remedy}")
+            raise error.coded("bad-shown-attribute", name)
 
 
 def short(value: Any) -> str:

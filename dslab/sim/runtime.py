@@ -70,7 +70,7 @@ def no_such_node(target: object, nodes: Iterable[str]) -> NodeError:
     """The error for a message to a name that no node has."""
     names = list(nodes)
     known = "the nodes are" if len(names) > 1 else "the only node is"
-    return NodeError(f"there is no node {target!r} to send to; {known} {', '.join(names)}")
+    return NodeError(f"there is no node {target!r} to send to; {known} {', '.join(names)}").coded("no-such-receiver")
 
 
 def timer_us(name: str, after: Any, between: Any) -> int:
@@ -79,7 +79,8 @@ def timer_us(name: str, after: Any, between: Any) -> int:
         raise NodeError(f"set_timer({name!r}) needs either after=ms or between=(lowest, highest)")
     after = without_numpy(after)
     if isinstance(after, bool) or not isinstance(after, (int, float)) or not 0 <= after < 1e12:
-        raise NodeError(f"set_timer({name!r}, after={after!r}) needs a number of ms, 0 or more")
+        error = NodeError(f"set_timer({name!r}, after={after!r}) needs a number of ms, 0 or more")
+        raise error.coded("bad-duration", repr(after))
     return round(after * 1000)
 
 

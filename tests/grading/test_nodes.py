@@ -148,9 +148,7 @@ def test_nodes_share_nothing_but_messages(remote):
 
 
 MISTAKES = [
-    ("self.send('n9', Ping(1))", "there is no node 'n9' to send to; the nodes are n1, n2"),
-    ("self.set_timer('pong', after=5)", "has no handler"),
-    ("self.send('n2', 5)", "needs an instance of a @message class"),
+    ("self.send('n9', Ping(1))", "the nodes are n1, n2"),
     ("self.set_timer('ping')", "either after=ms or between="),
     ("self.x = __import__('random').random()", "two runs with the same seed would differ"),
     ("self.x = 1 / 0", "ZeroDivisionError"),
@@ -169,6 +167,30 @@ def test_a_mistake_is_told_as_in_the_notebook(remote, line, words):
         simulate(system(local(text, "Server")), seed=1, until=500)
     assert type(there.value) is type(here.value) and "_exception" not in str(there.value)
     assert str(there.value).split(":")[0] == str(here.value).split(":")[0]
+
+
+@pytest.mark.parametrize(("line", "code", "subject"), [
+    ("self.send('n9', Ping(1))", "no-such-receiver", ""),
+    ("self.send('n2', 5)", "not-a-message", "5"),
+    ("self.send('n2', ClientReply(1, True, 2))", "no-message-handler", "ClientReply"),
+    ("self.set_timer('pong', after=5)", "no-timer-handler", "pong"),
+    ("self.set_timer('ping', after=-5)", "bad-duration", "-5"),
+    ("self.answered = {1: object()}", "bad-shown-attribute", "answered"),
+])
+def test_an_error_has_the_same_code_as_in_the_notebook(remote, line, code, subject):
+    text = SERVER.replace("self.lot = self.random.randrange(1000)", line)
+    for server in remote(text, "Server"), local(text, "Server"):
+        with pytest.raises(DslabError) as caught:
+            simulate(system(server), seed=1, until=500)
+        assert (caught.value.code, caught.value.subject) == (code, subject)
+
+
+def test_a_code_that_is_not_text_is_ignored(remote):
+    line = "raise __import__('dslab').sim.NodeError('no').coded('not-a-message', [5])"
+    server = remote(SERVER.replace("self.lot = self.random.randrange(1000)", line), "Server")
+    with pytest.raises(DslabError) as caught:
+        simulate(system(server), seed=1, until=500)
+    assert (caught.value.code, caught.value.subject) == ("", "")
 
 
 def test_a_class_that_breaks_the_rules_is_refused_as_in_the_notebook(remote):

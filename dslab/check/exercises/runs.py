@@ -11,6 +11,7 @@ from typing import Any, Protocol
 from dslab.sim import DslabError, Node, System, Trace, simulate
 from dslab.sim.case import Case
 from dslab.sim.errors import BudgetError, DeterminismError
+from dslab.sim.wording import Coded
 
 from ..emptiness import note_case, note_empty
 from .answers import not_answered, stub_used
@@ -176,7 +177,8 @@ def _explained(error: DslabError, exercise: Exercise) -> list[str]:
         return []
     if hasattr(exercise, "judge_beginning") and (earlier := exercise.judge_beginning(trace, len(trace) - 1)):
         return earlier
-    return exercise.judge_exception(trace, without_place(error)) if hasattr(exercise, "judge_exception") else []
+    told = Coded(without_place(error), error.code, error.subject)
+    return exercise.judge_exception(trace, told) if hasattr(exercise, "judge_exception") else []
 
 
 def _goes_round(error: DslabError) -> bool:
@@ -188,19 +190,20 @@ def _stopped(name: str, case: Case, error: DslabError, exercise: Exercise) -> Ch
     told = without_place(error)
     sending, noun = getattr(exercise, "SENDING", SENDING), getattr(exercise, "NOUN", "server")
     question = f"What did your {noun} expect here?"
+    node = str(error.trace.events[-1].node) if getattr(error, "trace", None) else ""
     if isinstance(error, BudgetError):
         told, question = "does not finish", "Is there a loop that never ends?"
     elif isinstance(error, DeterminismError):
         question = f"How can your {noun} avoid this?"
-    elif wrong := re.search(r"`send` needs an instance of a @message class, not \w+ (.*)\.", told):
-        told, question = f"sends {wrong[1]}, which is not a message.", sending
-    elif wrong := re.search(r"(c\d+) received a (\w+) from .* has no handler", told):
-        told, question = f"sends a {wrong[2]} to {wrong[1]}, which cannot handle it.", sending
-    elif wrong := re.search(r"`shows` names '(\w+)'", told):
-        told, question = f"starts without `self.{wrong[1]}`.", "Does your `on_start` call `super().on_start()`?"
-    elif re.search(r"TypeError: (Node\.send|[A-Z]\w+)\(\) (missing|takes)|no node .* to send to", told):
+    elif error.code == "not-a-message":
+        told, question = f"sends {error.subject.removesuffix('.')}, which is not a message.", sending
+    elif error.code == "no-message-handler" and re.fullmatch(r"c\d+", node):
+        told, question = f"sends a {error.subject} to {node}, which cannot handle it.", sending
+    elif error.code == "bad-shown-attribute":
+        told, question = f"starts without `self.{error.subject}`.", "Does your `on_start` call `super().on_start()`?"
+    elif error.code == "no-such-receiver" or re.search(r"TypeError: (Node\.send|[A-Z]\w+)\(\) (missing|takes)", told):
         question = sending
-    elif "KeyError" in told:
+    elif isinstance(error.__cause__, KeyError):
         question = f"Has your {noun} stored anything under this key at this point?"
     return wrong_answer(name, case.shows, (f"Your {noun}", told), question=question,
                         answer_line=getattr(error.__cause__, "answer_line", None))

@@ -14,6 +14,7 @@ from dslab.sim import ClientReply, DslabError, Simulation, System, Violation
 from dslab.sim.case import Case
 from dslab.sim.records import records_of
 from dslab.sim.schedule import whole_ms
+from dslab.sim.wording import Coded
 
 from .progress import BENEFIT_OF_DOUBT, SENTENCE, TITLE
 
@@ -69,7 +70,8 @@ def find_unanswered(system: System, case: Case, when: str) -> Failure | None:
     if cause:
         outcome += f", because a handler raised {type(cause).__name__}"
     case = case._replace(until=max(case.until, whole_ms(invoked_us / 1000)))
-    return silent_run(case, f"{when}, {client}'s request `{command}` {outcome}.", invoked_us)
+    sentence = f"{when}, {client}'s request `{command}` {outcome}."
+    return silent_run(case, Coded(sentence, "stub" if isinstance(cause, NotImplementedError) else ""), invoked_us)
 
 
 def silent_run(case: Case, sentence: str, time_us: int | None = None) -> Failure:

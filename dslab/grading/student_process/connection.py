@@ -310,7 +310,12 @@ class Connection:
         if error is None:
             error = Exception(*arguments) if name == "Exception" else AnswerError(f"{name}: {text}" if text else name)
         is_own_class = type(error).__module__ == CELLS or self.session.given.reference(type(error))
-        if is_own_class and not isinstance(error, sim_errors.DslabError):
+        if isinstance(error, sim_errors.DslabError):
+            with suppress(*MALFORMED):  # most errors have no code
+                code_and_subject = [self.decode(dict(attributes)[key].encode("utf-8")) for key in ("code", "subject")]
+                if all(type(part) is str for part in code_and_subject):
+                    error.coded(*code_and_subject)
+        elif is_own_class:
             self._add_attributes(error, attributes)
         error.answer_text = text  # type: ignore[attr-defined]
         file = next((path for path in self.session.own_modules.files if path in extras[:1]), "")

@@ -17,7 +17,7 @@ from dslab.programs.support import NEEDS_WSL
 from dslab.programs.workloads import answered
 from dslab.sim import DslabError, System, Trace, simulate
 from dslab.sim.errors import BudgetError
-from dslab.sim.wording import count
+from dslab.sim.wording import code_of, count
 from dslab.widgets.notebook.shell import show_after_cell
 
 from .trials import CALM_MS, LATENCY_MS, Trial
@@ -149,7 +149,7 @@ def _wrong(trial: Trial, trace: Trace) -> Finding | None:
     if verdict.verdict == "ok":
         return None
     ms = max((history[i]["completed_us"] for i in verdict.smallest), default=trace.until_us) / 1000
-    doubled = trial.workload == "broadcast" and verdict.why.endswith(" twice")
+    doubled = trial.workload == "broadcast" and code_of(verdict.why) == "duplicate-element"
     question = "Can a value arrive twice? What does your server do then?" if doubled else trial.case.question
     why = verdict.why.replace("whose add", "whose broadcast").replace("been added", "been broadcast")
     return sentence(DslabError(why)), question, ms

@@ -100,7 +100,7 @@ def _stopped(name: str, story: str, error: DslabError, budget: int) -> CheckFail
         fault = Fault(f"The run does not end. {source} has already sent {kind} to {target} {times} times.",
                       f"When should {source} stop sending?") if times > 2 else Fault(
                           "The run does not end.", "Does your server keep setting a timer?")
-    elif sent := re.search(r"`send` needs .* <class '[\w.]*\.(\w+)'>", str(error)):
+    elif error.code == "not-a-message" and (sent := re.search(r"<class '[\w.]*\.(\w+)'>", error.subject)):
         fault = Fault(f"Your server tried to send the class `{sent[1]}` itself rather than a message.",
                       f"Did you leave out the parentheses in `{sent[1]}()`?")
     elif made := re.search(r"\b(Wave|Echo)\(\) (takes|got)", str(error)):

@@ -7,13 +7,15 @@ import re
 from collections.abc import Iterator
 
 from dslab.check.consistency.history import LEGAL
+from dslab.sim.wording import Coded
 
 from ..support import why_not_virtual
 from ..workloads import answered
 from .nemesis import restarts
-from .trial import ERROR, Trial, server_of
+from .trial import Trial, server_of
 
 MOST_FILES = 3
+ZERO_VALUES = ("0", "0.0", "-1", '""', "false", "[]", "{}")
 
 
 def on_run(flags: argparse.Namespace, trial: Trial) -> Iterator[str]:
@@ -58,15 +60,17 @@ def _sees_another(transaction: list[list[object]]) -> bool:
 
 def on_failure(flags: argparse.Namespace, trial: Trial) -> Iterator[str]:
     """Yields advice on the shortest failing run."""
-    if trial.broken in ("broadcast", "g-set") and trial.first[1].endswith(" twice"):
+    sentence = trial.first[1] if trial.broken else trial.why
+    why = sentence if isinstance(sentence, Coded) else Coded(sentence)
+    if why.code == "duplicate-element":
         yield "Maelstrom allows a read to return an element twice. dslab does not, because the elements form a set."
-    if trial.broken and re.match(r'garbage-read: \w+ reads (0|0\.0|-1|""|false|\[\]|\{\}) of', trial.first[1]):
+    if why.code == "garbage-read" and why.subject in ZERO_VALUES:
         yield ("Reply with null for a key that has no value; a Go map returns 0 by default. Maelstrom is more lenient "
                "and may accept a value that was never written.")
     if trial.broken and not trial.notices.outside and any(
             fault.kind == "kill" and 1000 * fault.start <= trial.time_us for fault in trial.inputs.faults):
         yield "A kill simulates a power failure: a server keeps only what it has saved in a file with fsync."
-    if trial.verdict == ERROR and "before it answered 'init'" in trial.why and not answered(trial.history):
+    if why.code == "exit-during-setup" and why.subject == "init" and not answered(trial.history):
         if re.search(r"(env: |its first line names ).*\\r", trial.why):
             yield "The script has Windows line endings (CRLF). Save it with Unix line endings (LF)."
         elif re.search(r"go\.mod|main module|Cargo\.toml|package\.json", trial.why):

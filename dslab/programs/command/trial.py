@@ -20,6 +20,7 @@ from dslab.sim import DslabError, Network, NodeError, System, Trace
 from dslab.sim.collector import uncollected
 from dslab.sim.simulation import Simulation
 from dslab.sim.system import PATIENCE
+from dslab.sim.wording import Coded
 
 from ..build import build, folder
 from ..limits import COMMAND_THREADS
@@ -167,6 +168,7 @@ def run(flags: argparse.Namespace, command: Sequence[str], inputs: Inputs, label
     except DslabError as error:
         so_far = getattr(error, "trace", None)
         why = re.sub(r"^(\w+) in on_\w+ at ", r"\1 at ", str(error))      # the program has no such handler
+        why = Coded(why, error.code, error.subject)
         trial = Trial(inputs, ERROR, why, None, trial.system, so_far, so_far.history if so_far else [])
     return replace(trial, notices=monitor.notices, storm=monitor.storm) if monitor else trial
 

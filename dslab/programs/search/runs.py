@@ -25,7 +25,7 @@ from dslab.check.steps_text import trace_of
 from dslab.sim import ScheduleError, Simulation, System, Trace, Violation
 from dslab.sim.case import Case
 from dslab.sim.schedule import Action
-from dslab.sim.wording import listed
+from dslab.sim.wording import code_of, listed
 
 from .. import workloads
 from ..limits import START_EVENTS
@@ -183,7 +183,7 @@ class ProgramSearch(Search):
         found = workloads.judge(self.workload, history, self.client.consistency)
         if found.verdict != UNKNOWN or self.converges and run.case.until < self.client.stop:
             return None
-        shows_nothing = found.why.endswith("was acknowledged") if self.converges else too_few(history)
+        shows_nothing = code_of(found.why) == "nothing-acknowledged" if self.converges else too_few(history)
         if shows_nothing and without_faults(run.case) != run.case:
             return None
         if not history:

@@ -11,6 +11,7 @@ from collections.abc import Sequence, Set
 from typing import Any
 
 from dslab.check.consistency.history import FAILED, OK, Operation
+from dslab.sim.wording import Coded
 
 Fault = tuple[str, tuple[int, ...]]         # a sentence, and the operations that show it
 
@@ -31,7 +32,8 @@ def set_fault(found: Sequence[Operation], last: Sequence[int], late: Set[int]) -
             continue
         shown = set(one.result)
         if len(shown) < len(one.result):
-            return f"a read by {one.process} returns {Counter(one.result).most_common(1)[0][0]} twice", (i,)
+            element = Counter(one.result).most_common(1)[0][0]
+            return Coded(f"a read by {one.process} returns {element} twice", "duplicate-element"), (i,)
         for element in sorted(shown - known.keys(), key=str):
             if asked.get(element, end + 1) > end:
                 return f"a read by {one.process} returns {element}, which had not been added", (i,)

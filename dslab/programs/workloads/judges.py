@@ -20,6 +20,7 @@ from dslab.check.consistency.history import (
     check_history,
 )
 from dslab.check.consistency.levels import level_named
+from dslab.sim.wording import Coded
 
 from .commands import CALM_MS, NO_ANSWER, NOT_DONE, check_workload, comparable, is_last, request, shortly, value_of
 from .converging import Fault, counter_fault, set_fault
@@ -177,7 +178,7 @@ def _transactions(found: Sequence[Operation], kind: str, level: str) -> HistoryV
             for value in () if do != "r" or seen is None else seen if kind == "list-append" else (seen,):
                 if (key, value) not in written:
                     why = f"garbage-read: {one.process} reads {value} of key {key}, which no transaction wrote"
-                    return HistoryVerdict(VIOLATION, level, kind, None, i, (i,), why)
+                    return HistoryVerdict(VIOLATION, level, kind, None, i, (i,), Coded(why, "garbage-read", str(value)))
     return transactional.check(found, kind, level)
 
 
@@ -194,7 +195,7 @@ def _kafka(found: Sequence[Operation], history: Sequence[Entry]) -> HistoryVerdi
                f"may be lost{more}")
         return HistoryVerdict(UNKNOWN, "kafka", "kafka", why=why)
     if not any(one.do == "send" and one.status == OK for one in found):
-        return HistoryVerdict(UNKNOWN, "kafka", "kafka", why="no send was acknowledged")
+        return HistoryVerdict(UNKNOWN, "kafka", "kafka", why=Coded("no send was acknowledged", "nothing-acknowledged"))
     return HistoryVerdict(LEGAL, "kafka", "kafka", why="every acknowledged message was polled, and no poll skipped one")
 
 
@@ -218,6 +219,7 @@ def _converging(workload: str, found: list[Operation], history: Sequence[Entry])
     if silent:
         return unsure._replace(why=f"{min(silent)}'s final read did not return a result")
     if not any(one.do == "add" and one.status == OK and i not in late for i, one in enumerate(found)):
-        return unsure._replace(why=f"no {'broadcast' if workload == 'broadcast' else 'add'} was acknowledged")
+        request_type = "broadcast" if workload == "broadcast" else "add"
+        return unsure._replace(why=Coded(f"no {request_type} was acknowledged", "nothing-acknowledged"))
     what = "the sum of the adds" if counts else "everything that was acknowledged"
     return HistoryVerdict(LEGAL, workload, workload, why=f"every final read returns {what}")

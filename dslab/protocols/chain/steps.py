@@ -16,6 +16,7 @@ from .steps_cases import CASES, SETTLED, random_case  # noqa: F401
 
 RIGHT = "Every write received a reply, and the tail had every confirmed write."
 SENDING = "`me.pass_on` takes the name of one server and an index. What does your code pass to it?"
+_NOT_AN_INDEX = "is not an index of me.hist"
 
 
 class BareServer(protocol.Server):
@@ -44,7 +45,7 @@ class BareServer(protocol.Server):
 
     def _place(self, index: int) -> int:
         if not isinstance(index, int) or not -len(self.hist) <= index < len(self.hist):
-            raise IndexError(f"{index!r} is not an index of me.hist, which has length {len(self.hist)}")
+            raise IndexError(f"{index!r} {_NOT_AN_INDEX}, which has length {len(self.hist)}")
         return index % len(self.hist) + 1
 
 
@@ -86,7 +87,7 @@ def judge_exception(trace: Trace, told: str) -> list[str]:
         question = "The master has removed this server. What may it still do?"
     elif "list index out of range" in told:
         question = "Does every server have a successor, and is your index within the list?"
-    elif "is not an index" in told:
+    elif _NOT_AN_INDEX in told:
         question = "Which positions in `me.hist` hold the open writes, if you count from 0?"
     else:
         return []

@@ -17,6 +17,7 @@ from dslab.sim.case import Case, at
 from dslab.sim.feedback import feedback_lines
 from dslab.sim.schedule import Action
 from dslab.sim.simulation import Simulation
+from dslab.sim.wording import Coded
 
 from . import job
 from .protocol import USER, in_words, word_count, wrong_files
@@ -101,14 +102,13 @@ class Check(NamedTuple):
     def judge_beginning(self, trace: Trace, events: int) -> list[str]:
         return _malformed([m for m in trace.messages if COORDINATOR in (m.source, m.target)])
 
-    def judge_exception(self, trace: Trace, told: str) -> list[str]:
+    def judge_exception(self, trace: Trace, told: Coded) -> list[str]:
         last = trace.events[len(trace) - 1]
-        if last.kind == "deliver" and last.node not in (COORDINATOR, STORE, USER) and "has no handler" in told:
-            kind = trace.messages[last.message or 0].type
-            return feedback_lines((YOURS, f"sends {kind} to the worker {last.node}, which cannot handle it"),
+        if told.code == "no-message-handler" and last.node not in (COORDINATOR, STORE, USER):
+            return feedback_lines((YOURS, f"sends {told.subject} to the worker {last.node}, which cannot handle it"),
                                   question=self.SENDING)
-        if timer := re.search(r"timer '([mr]\d+)' has no handler", told):
-            return feedback_lines((YOURS, f"sets a timer called {timer[1]!r}, but has no handler for that name"),
+        if told.code == "no-timer-handler" and re.fullmatch(r"[mr]\d+", told.subject):
+            return feedback_lines((YOURS, f"sets a timer called {told.subject!r}, but has no handler for that name"),
                                   question="Could you use `self.now`, or a single timer, for all tasks?")
         if last.kind != "deliver" or last.node != COORDINATOR or not ("KeyError" in told or "ValueError" in told):
             return []

@@ -16,6 +16,7 @@ from dslab.sim import Network, Node, System, Trace, simulate
 from dslab.sim.case import Case, at
 from dslab.sim.feedback import feedback_lines
 from dslab.sim.schedule import Action
+from dslab.sim.wording import code_of
 
 from . import protocol
 from .cases import latencies, speeds
@@ -188,7 +189,7 @@ class Runs(NamedTuple):
     def judge_exception(self, trace: Trace, told: str) -> list[str]:
         """The general words speak of a server, and this answer is a client."""
         question = "What did your client expect here?"
-        if "`shows` names" in told:
+        if code_of(told) == "bad-shown-attribute":
             told, question = "starts without `self.display`.", "Does your `on_start` call `super().on_start()`?"
         elif "object is not callable" in told:
             question = "Do you write () after a value such as `self.now`, or store a value under a method's name?"

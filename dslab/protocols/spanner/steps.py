@@ -16,6 +16,7 @@ from dslab.sim import Node, System, Trace, simulate
 from dslab.sim.case import Case, at
 from dslab.sim.feedback import feedback_lines
 from dslab.sim.schedule import Action
+from dslab.sim.wording import Coded
 
 from .protocol import database
 
@@ -189,11 +190,11 @@ class Runs(NamedTuple):
             return []
         return overdue(trace.until_us) or _unanswered(case, trace)
 
-    def judge_exception(self, trace: Trace, told: str) -> list[str]:
+    def judge_exception(self, trace: Trace, told: Coded) -> list[str]:
         """`told` names the line and the exception."""
         if re.search(r"(?s)max\(prepared\).*empty|prepared\[.*out of range", told):
             return _lines("a timestamp", told, "No other group takes part, so `prepared` is empty. Which rules remain?")
-        if "after=-" not in told:
+        if told.code != "bad-duration" or not told.subject.startswith("-"):
             return []
         return _lines("a timer of 0 ms or more", told, "What should happen if the timestamp has already passed?")
 
