@@ -327,7 +327,7 @@ def check_shows(node: Node) -> None:
         if not hasattr(node, name):
             remedy = _replaced_durable(type(node), name) or f"set self.{name} in on_start"
             error = NodeError(f"`shows` names {name!r}, which the node does not have: {remedy}")
-            raise error.coded("bad-shown-attribute", name)
+            raise error.coded("missing-attribute", name)
 
 
 def short(value: Any) -> str:

@@ -175,7 +175,7 @@ def test_a_mistake_is_told_as_in_the_notebook(remote, line, words):
     ("self.send('n2', ClientReply(1, True, 2))", "no-message-handler", "ClientReply"),
     ("self.set_timer('pong', after=5)", "no-timer-handler", "pong"),
     ("self.set_timer('ping', after=-5)", "bad-duration", "-5"),
-    ("self.answered = {1: object()}", "bad-shown-attribute", "answered"),
+    ("self.answered = {1: object()}", "", ""),
 ])
 def test_an_error_has_the_same_code_as_in_the_notebook(remote, line, code, subject):
     text = SERVER.replace("self.lot = self.random.randrange(1000)", line)

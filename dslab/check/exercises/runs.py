@@ -199,7 +199,7 @@ def _stopped(name: str, case: Case, error: DslabError, exercise: Exercise) -> Ch
         told, question = f"sends {error.subject.removesuffix('.')}, which is not a message.", sending
     elif error.code == "no-message-handler" and re.fullmatch(r"c\d+", node):
         told, question = f"sends a {error.subject} to {node}, which cannot handle it.", sending
-    elif error.code == "bad-shown-attribute":
+    elif error.code == "missing-attribute":
         told, question = f"starts without `self.{error.subject}`.", "Does your `on_start` call `super().on_start()`?"
     elif error.code == "no-such-receiver" or re.search(r"TypeError: (Node\.send|[A-Z]\w+)\(\) (missing|takes)", told):
         question = sending

@@ -249,7 +249,7 @@ class Borrowed:
                 helper = Raw({"helper": reason.kind})
                 return self.student.text({name: helper} if isinstance(value, dict) else helper)
             if cls.shows is not None:
-                raise MessageError(f"`shows` names {name!r}, but {reason}").coded("bad-shown-attribute", name) from None
+                raise MessageError(f"`shows` names {name!r}, but {reason}") from None
             kind = reason.kind
         except RecursionError:
             kind = f"{type(value).__name__} that contains itself"

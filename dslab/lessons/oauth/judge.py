@@ -110,7 +110,7 @@ def _failure(name: str, trial: Trial, wrong: Exception) -> CheckFailed:
         found, line = troubles(log), (log.line, log.code) if log.code else None
         question = SLIPS.get(log.error, question if "None" in trial.expected else "What does this line expect to find?")
     elif isinstance(wrong, VisitError):
-        question = ("Does your code contain an infinite loop?" if "in time" in str(wrong) else
+        question = ("Does your code contain an infinite loop?" if wrong.code == "no-reply" else
                     "Which address does your function use here?")
     return wrong_answer(name, trial.story, ("Expected", Verbatim(trial.expected)),
                         *map(_without_random, found), question=question, answer_line=line)

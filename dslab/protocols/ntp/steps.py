@@ -189,7 +189,7 @@ class Runs(NamedTuple):
     def judge_exception(self, trace: Trace, told: str) -> list[str]:
         """The general words speak of a server, and this answer is a client."""
         question = "What did your client expect here?"
-        if code_of(told) == "bad-shown-attribute":
+        if code_of(told) == "missing-attribute":
             told, question = "starts without `self.display`.", "Does your `on_start` call `super().on_start()`?"
         elif "object is not callable" in told:
             question = "Do you write () after a value such as `self.now`, or store a value under a method's name?"

@@ -63,7 +63,8 @@ class Hosted:
             while isinstance(got := _unpacked(site, self._exchange(site, connection, message, watch)), Request):
                 message = packed("reply", *OUTGOING.get()(got))
         except TimeoutError:
-            raise VisitError(f"{site} does not reply in time to the request for {short(request.url)}.") from None
+            late = VisitError(f"{site} does not reply in time to the request for {short(request.url)}.")
+            raise late.coded("no-reply") from None
         except ConnectionError:
             raise VisitError(f"{site} exited without replying to the request for {short(request.url)}.") from None
         finally:
