@@ -90,7 +90,7 @@ def test_a_fault_without_words_for_the_views_gets_its_own_sentences(monkeypatch:
     reading = read(simulate(raft.cluster(3), seed=1, schedule=[at(10, "pause", node="n2")], until=20))
     [event] = [event for event in reading.events if event.kind == "pause"]
     assert narrate(reading)[event.id] == ("n2 is paused", "")
-    assert node_fault(event) == ("is paused", "was paused")
+    assert node_fault(event) == ("is paused", "was paused", "n2 is paused")
 
 
 def test_every_assumption_that_a_verb_can_name_exists_and_is_broken_by_one() -> None:
