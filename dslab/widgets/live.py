@@ -73,7 +73,7 @@ class ObservedRun(Run):
 
     @cached_property
     def says(self) -> dict[int, Said]:
-        return {event: Said(said) for event, said in self._replay.says.items() if event < len(self.trace)}
+        return {event: said for event, said in self._replay.says.items() if event < len(self.trace)}
 
     @cached_property
     def survey(self) -> dict[str, Any]:

@@ -22,12 +22,12 @@ MOST_OF_A_KIND = 10  # turning points between two faults; later ones are told wh
 
 def major(kind: str, headline: str, reason: str = "") -> TurningPoint:
     """A turning point at which play lingers."""
-    return turning((headline, reason), kind, major=True, why=True, times=MOST_OF_A_KIND)
+    return turning(Said((headline, reason)), kind, major=True, why=True, times=MOST_OF_A_KIND)
 
 
 def minor(kind: str, headline: str, reason: str = "", times: int = MOST_OF_A_KIND) -> TurningPoint:
     """A turning point that may go straight into the list. Only the first of its kind gives its reason in play."""
-    return turning((headline, reason), kind, times=times)
+    return turning(Said((headline, reason)), kind, times=times)
 
 
 def tell_cut(groups: Groups, reason: str) -> TurningPoint:
@@ -113,7 +113,7 @@ class ReplayWriter:
 
     def _tell(self, said: Said) -> None:
         event = len(self._events) - 1
-        self._says[event] = said[0], said[1]
+        self._says[event] = said
         if not isinstance(said, TurningPoint) or (self._keeps_up and not said.major and said.kind != "work"):
             return
         self._since_fault[said.kind] += 1

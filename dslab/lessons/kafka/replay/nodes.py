@@ -10,6 +10,7 @@ from dslab.lessons.clusters.replay import ReplayWriter, States
 from dslab.sim import Node
 from dslab.sim.properties import Violation, World, title, violation
 from dslab.sim.wording import count
+from dslab.view.words import Said
 from dslab.widgets.live import Replay
 
 from .moments import Client, Moment, Recording
@@ -100,7 +101,8 @@ def replay_cluster(recording: Recording, keeps_up: bool = False) -> Replay:
 
     started = len(last.brokers) - 1 if recording.moments else 0
     running = "The brokers are running" if len(last.brokers) > 1 else "One broker is running"
-    writer.start(states(moments[started]), (running, "") if recording.moments else ("Three brokers", recording.note))
+    opening = (running, "") if recording.moments else ("Three brokers", recording.note)
+    writer.start(states(moments[started]), Said(opening))
     for before, now in pairwise(moments[started:]):
         writer.add(now, states(now), tell_moment(before, now, moments), tell_situation(now))
     return writer.finish(recording.until, properties)

@@ -203,7 +203,7 @@ def _of_writer(now: Moment) -> Said | None:
     label = f"a batch of {detail['count']}" if detail["count"] else _code(detail["label"])
     match now.kind:
         case "send":
-            return f"{name} sends {label}", f"It goes to {detail['partition']}."
+            return Said((f"{name} sends {label}", f"It goes to {detail['partition']}."))
         case "confirm":
             headline, holders = f"{name} gets an acknowledgement for {label}", _holders(now)
             if len(holders) == 1 < len(now.partitions[detail["partition"]].copies):
@@ -250,17 +250,21 @@ def _why_twice(place: Place, run: Sequence[Moment]) -> str:
 
 def _ending(now: Moment, run: Sequence[Moment]) -> Said:
     if lost := [label_of(*row[1:]) for partition in now.partitions.values() for row in partition.lost]:
-        return f"{_some(lost)} {_verb(lost, 'was', 'were')} acknowledged but {_verb(lost, 'is', 'are')} lost", ""
+        return Said(
+            (f"{_some(lost)} {_verb(lost, 'was', 'were')} acknowledged but {_verb(lost, 'is', 'are')} lost", "")
+        )
     if twice := [place for place, times in Counter(now.shipped).items() if times > 1]:
         reasons = {_why_twice(place, run) for place in twice}
         headline = f"{_some([now.label(place) for place in twice])} {_verb(twice, 'was', 'were')} shipped twice"
-        return headline, reasons.pop() if len(reasons) == 1 else ""
+        return Said((headline, reasons.pop() if len(reasons) == 1 else ""))
     if now.shipped and (skipped := [now.label(place) for place in now.skipped]):
         fate = "crashed without doing" if now.skipped == now.skipped_by_crash else "did not do"
         headline = f"{_some(skipped)} {_verb(skipped, 'was', 'were')} never shipped"
-        return headline, f"A consumer committed a later offset but {fate} the work."
+        return Said((headline, f"A consumer committed a later offset but {fate} the work."))
     readers = [client.name for client in now.clients.values() if client.places]
     if len(readers) == 1 and 1 < len(now.read) <= 8 and len(set(now.read)) == len(now.read):
-        return "The run is over", f"{readers[0]} received {', '.join(_code(now.label(place)) for place in now.read)}."
+        return Said(
+            ("The run is over", f"{readers[0]} received {', '.join(_code(now.label(place)) for place in now.read)}.")
+        )
     held = sum(len(partition.messages()) for partition in now.partitions.values())
-    return "The run is over", f"The partitions hold {_many(held)}." if held else ""
+    return Said(("The run is over", f"The partitions hold {_many(held)}." if held else ""))

@@ -10,6 +10,7 @@ from dslab.lessons.clusters.replay import ReplayWriter, States
 from dslab.sim import Node
 from dslab.sim.properties import Violation, World, title, violation
 from dslab.sim.wording import listed
+from dslab.view.words import Said
 from dslab.widgets.live import Replay
 
 from .moments import FILE, Client, Line, Moment, Recording, Server
@@ -70,7 +71,7 @@ def replay_ensemble(recording: Recording, keeps_up: bool = False) -> Replay:
 
     started = sum(now.kind == "start" for now in moments) - 1
     opening = ("The servers are running", "") if recording.moments else ("Three servers", recording.note)
-    writer.start(states(moments[started]), opening)
+    writer.start(states(moments[started]), Said(opening))
     last_said: dict[str, object] = {}
     for before, now in pairwise(moments[started:]):
         wakeups[now.node] += now.kind == "told"
