@@ -53,6 +53,7 @@ from dslab.sim.records import records_of
 from dslab.sim.staging import Texts, staging_of
 from dslab.sim.user_warnings import warn_user
 
+from .authors import nodes_with_own_words, users_nodes
 from .placeholders import FIELD, fill_text
 from .placeholders import fill_in as fill_in
 from .scene import NodeScene
@@ -73,6 +74,7 @@ class Wording(_Words):
     Attributes:
         tints, subjects, roles: by node.
         message_tints, message_subjects: by type of message.
+        users_nodes, own_words: the nodes that run a user's code, and those whose caption a user has written.
         quorums: how many servers each node waits for. Only a lab knows them, because it has to run the node's code.
         picture, to_scale, order, values, hidden_notes, unlabelled, omitted, rejected, bold_notes: as in `Staging`.
     """
@@ -80,6 +82,8 @@ class Wording(_Words):
     tints: Mapping[str, list[str]] = {}
     subjects: Mapping[str, list[str]] = {}
     roles: Mapping[str, str] = {}
+    users_nodes: frozenset[str] = frozenset()
+    own_words: frozenset[str] = frozenset()
     quorums: Mapping[str, int] = {}
     message_tints: Mapping[str, list[str]] = {}
     message_subjects: Mapping[str, list[str]] = {}
@@ -203,9 +207,10 @@ def _staged_message_tints(tints: Mapping[str, Texts], nodes: Collection[str]) ->
 
 
 def node_wording(system: System) -> Wording:
-    """Reads only the captions and their subjects, which takes no pass over a trace."""
+    """Reads only the captions, their subjects and whose code runs, which takes no pass over a trace."""
     found = Wording(_captions(system.classes, system), {})
     found.subjects = _with_fields(_of_nodes(system.classes, "subject"))
+    found.users_nodes, found.own_words = users_nodes(system), nodes_with_own_words(system)
     return found
 
 

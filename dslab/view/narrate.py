@@ -6,12 +6,12 @@ are enough unless the run records that number: a student's servers may count dif
 
 `{term:4}` is drawn as the term's roundel, text in backticks as code. The `shown_as` of a node's class chooses the
 sentences, by the table in sentences/topics.py. A class that declares nothing is told by its messages, its timers and
-the values that change.
+the values that change. A node that runs a user's code gets only the sentences that are true of any code.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from dslab.sim import Event
 from dslab.sim.timers import split_timer
@@ -21,10 +21,11 @@ from .interleaving import interleaving
 from .scene import LEADING, NodeScene, Reading, changed_state, first_scene, ignored
 from .sentences.faults import tell_action
 from .sentences.plain import tell_plainly
-from .sentences.teller import SILENT, Facts, is_routine, overriding, turning
+from .sentences.teller import ODD_STATE, SILENT, STEPS, Facts, Teller, TurningPoint, is_routine, overriding, turning
 from .sentences.threads import tell_step
 from .sentences.topics import tellers_for
-from .story.draft import ODD_STATE, Draft
+from .sentences.witness import tell_bare_facts
+from .story.draft import Draft
 from .story.general import GENERAL
 from .words import HEADLINE, REASON, Kind, Said, in_words, number_word, say, shorten
 
@@ -50,17 +51,17 @@ def narrate_with_story(reading: Reading, wording: Wording | None = None) -> tupl
 
 
 class Narrator:
-    """Follows a run, and asks the tellers of its declared topics in order. The first answer counts."""
+    """Follows a run, and asks all tellers of its declared topics. The first answer counts."""
 
     def __init__(self, reading: Reading, wording: Wording | None = None) -> None:
-        self.facts = Facts(reading)
+        self.facts = Facts(reading, wording)
         self.reading, self.scene = reading, self.facts.scene
         self.tellers = tellers_for(self.facts)
-        self.draft = Draft(self.facts, self.tellers, wording or Wording({}, {}))
+        self.draft = Draft(self.facts, self.tellers)
         self._with_events = overriding(self.tellers, "tell_event")
         self._with_lulls = overriding(self.tellers, "tell_lull")
-        self.tellers_of = {server: [teller for teller in self.tellers if server in teller.nodes]
-                           for server in reading.trace.servers}
+        self._with_changes = _by_server(overriding(self.tellers, "tell_change"), reading)
+        self._with_rests = _by_server(overriding(self.tellers, "tell_rest"), reading)
 
     def tell(self) -> Iterator[tuple[int, Said]]:
         behind = first_scene(self.reading, in_place=True)    # it gets each change of state once that is told
@@ -90,16 +91,34 @@ class Narrator:
                 self.facts.before[node.id], self.facts.state_before[node.id] = node.fields, node.state
 
     def _event(self, event: Event, changed: list[str]) -> Said | None:
+        told = None
         for teller in self._with_events:
-            if told := teller.tell_event(event):
-                return told
-        if event.kind in ("deliver", "timer"):
-            node = self.scene.nodes[event.node or ""]
-            if node.id in self.scene.clients:
-                return tell_plainly(self.facts, event, node)
-            told = self._server(event, node, changed)
-            return self._lull(event) if told is None or told is SILENT else told
-        return self._without_topics(event)
+            told = self._ask(told, event, teller, teller.tell_event)
+        if event.kind not in STEPS:
+            return told or self._without_topics(event)
+        node = self.scene.nodes[event.node or ""]
+        if node.id in self.scene.clients:
+            return told or tell_plainly(self.facts, event, node)
+        step = self._server(told, event, node, changed)
+        if told:
+            return told
+        return self._lull(event) if step is None or step is SILENT else step
+
+    def _ask(self, earlier: Said | None, event: Event, teller: Teller, method: Callable[..., Said | None],
+             *arguments: object) -> Said | None:
+        """Shows a teller the event, and returns its answer unless there is an `earlier` one."""
+        try:
+            told = method(event, *arguments)
+        except ODD_STATE as error:
+            if earlier is None:
+                self.draft.error = f"The caption of event {event.id}: {error!r}"
+            return earlier
+        if earlier or not told or teller.may_say(told, event):
+            return earlier or told
+        if event.kind not in STEPS:
+            return None
+        bare = tell_bare_facts(self.facts, event, told.kind)
+        return told.retold(bare) if isinstance(told, TurningPoint) else bare
 
     def _without_topics(self, event: Event) -> Said | None:
         if event.kind in ("deliver", "timer"):
@@ -110,24 +129,23 @@ class Narrator:
             return self._complete(event)
         return tell_action(event, self.scene, self.reading)
 
-    def _server(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
+    def _server(self, told: Said | None, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
         told_by_fields = "role" in node.fields or "log" in node.fields      # their words beat those for a message
         if told_by_fields and not changed_state(event):
-            return None
+            return told
         old = self.facts.before.get(node.id, {})
-        for teller in self.tellers_of[node.id]:
-            if told := teller.tell_change(event, node, old, changed):
-                return told
-        for teller in self.tellers_of[node.id]:
-            if told := teller.tell_rest(event, node, old):
-                return told
-        if told_by_fields and is_routine(event, node):
-            return None
+        for teller in self._with_changes[node.id]:
+            told = self._ask(told, event, teller, teller.tell_change, node, old, changed)
+        for teller in self._with_rests[node.id]:
+            told = self._ask(told, event, teller, teller.tell_rest, node, old)
+        if told or (told_by_fields and is_routine(event, node)):
+            return told
         return tell_plainly(self.facts, event, node)
 
     def _lull(self, event: Event) -> Said | None:
         for teller in self._with_lulls:
-            if told := teller.tell_lull():
+            told = teller.tell_lull()
+            if told and teller.may_say(told):
                 self.draft.lulls.add(event.id)
                 return told
         return None
@@ -181,3 +199,7 @@ class Narrator:
         # The headline has no room for the result, so the story must tell the reason too.
         shown = shorten(result, REASON - len("The result is ."))
         return turning(said.with_reason(f"The result is `{shown}`."), GENERAL, why=True)
+
+
+def _by_server(tellers: list[Teller], reading: Reading) -> dict[str, list[Teller]]:
+    return {server: [teller for teller in tellers if server in teller.nodes] for server in reading.trace.servers}

@@ -123,7 +123,8 @@ def test_like_faults_of_an_instant_are_one_turn_and_set_up_is_minor(verb, each, 
 
 def test_a_step_of_a_stopped_sender_says_so(monkeypatch):
     def tell_turn(teller, event, said):
-        return turning(say("n1 answers", "Untold."), "answer") if (event.kind, event.node) == ("deliver", "c1") else None
+        is_reply = (event.kind, event.node) == ("deliver", "c1")
+        return turning(say("n1 answers", "Untold."), "answer") if is_reply else None
 
     monkeypatch.setattr(Clients, "tell_turn", tell_turn)
     lab = Lab(ECHO, schedule=[at(10, "request", command="a"), at(25, "crash", node="n1")])

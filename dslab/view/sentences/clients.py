@@ -13,6 +13,8 @@ RETRY = "client tries again"
 class Clients(Teller):
     """Tells the replies and timers of clients with the word "client"."""
 
+    knows_protocol = False
+
     def tell_event(self, event: Event) -> Said | None:
         if event.kind in ("deliver", "timer") and event.node in self.nodes and event.node in self.scene.clients:
             said = self._client(event)

@@ -17,6 +17,8 @@ from .waits import few
 class Graphs(Teller):
     """Tells of servers that reach each other only through their neighbours."""
 
+    knows_protocol = False
+
     def tell_event(self, event: Event) -> Said | None:
         """A fault or its end on a topology, where a message may find another way; None for all other events."""
         scene, kind = self.scene, event.kind

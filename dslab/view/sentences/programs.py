@@ -13,6 +13,8 @@ from .teller import SoleTeller
 class Programs(SoleTeller):
     """Tells the servers that have the word "program"."""
 
+    knows_protocol = False
+
     def tell_step(self, event: Event, node: NodeScene) -> Said:
         headline, reason = tell_plainly(self.facts, event, node) or ("", "")      # only a timer can be without words
         if event.kind == "timer":

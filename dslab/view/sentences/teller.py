@@ -12,9 +12,10 @@ system, because users may reuse that name for something else. To add a topic:
 4. During playback, a lab tells only a story. Wrap each sentence that belongs in it in `turning(...)`, and describe
    the state between them in `tell_situation`, in at most 110 characters. That description must be true after every
    event, and must not mention later ones. It is asked for often, so measure its cost with tests/benchmarks/click.py.
-5. A student's node may not follow the protocol, so give a reason only if the trace bears it out, and state a general
-   rule only in a run that keeps it. In tests/faults/, check each reason in a `*_claims.py`, and each description in a
-   `*_situations.py`.
+5. A sentence that is made with `say` is told only of a node that runs the course's code. Of a user's node, the lab
+   tells the bare facts instead, unless you make the sentence with `attest`, or the situation with `Attested`. Give
+   each such sentence a claim in tests/truth/. If a fact is missing, leave its clause out: never supply 0 or "never".
+6. In tests/faults/, check each other reason in a `*_claims.py`, and each other situation in a `*_situations.py`.
 
 The scripts in tests/faults/ try the result. stories.py prints a lab's story, broken.py checks what is said of wrong
 nodes, and workshops.py checks the runs that the workshops ask for. sweep.py also shows the exceptions of `tell_turn`
@@ -30,11 +31,15 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
+from ..captions import Wording
 from ..gloss import glossary, message_name, plain_senders
 from ..scene import LEADING, NodeScene, Reading, Scene, changed_state, first_scene, scenes_at
-from ..words import Said, any_of, counted, say, with_pronoun
+from ..words import Attested, Basis, Said, any_of, counted, say, with_pronoun
 
 SILENT = say("", "")     # a teller's answer for an event that needs no sentence
+STEPS = ("deliver", "timer")
+# What a teller raises if a half-written class has values that it does not expect.
+ODD_STATE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 # Changes of these fields are routine: where no teller has a sentence for one, nothing is said.
 ROUTINE = frozenset({
     "role", "term", "view", "epoch", "votes", "voted_for", "leader", "log", "commit_index", "last_applied",
@@ -60,7 +65,7 @@ class TurningPoint(Said):
     def retold(self, said: Said) -> TurningPoint:
         """The same turning point in other words, all of which are told."""
         turn = TurningPoint(said)
-        vars(turn).update(vars(self), kind=said.kind or self.series, why=True)
+        vars(turn).update(vars(self), kind=said.kind or self.series, why=True, basis=said.basis)
         return turn
 
 
@@ -76,7 +81,8 @@ def turning(said: Said, series: str, *news: object, major: bool = False, why: bo
         times: how many of this series are told in a chapter, which each fault and each repair begins.
     """
     turn = TurningPoint(said)
-    turn.kind = getattr(said, "kind", "") or series  # the replays of real systems pass plain pairs
+    turn.kind = said.kind or series
+    turn.basis = said.basis
     turn.series, turn.news, turn.major, turn.why, turn.times = series, repr(news), major, why, times
     return turn
 
@@ -110,12 +116,14 @@ class Facts:
         before, state_before: each node's `fields` and `state` before it.
         invoked: when each operation began, us, by client and number.
         first_start: the event with which all nodes have started.
+        wording: the nodes' captions, and which of the nodes are a user's.
 
     Later events change the lists in `scene` and `before`, so a teller that keeps one must copy it.
     """
 
-    def __init__(self, reading: Reading) -> None:
+    def __init__(self, reading: Reading, wording: Wording | None = None) -> None:
         self.reading = reading
+        self.wording = wording or Wording({}, {})
         self.scene = first_scene(reading, in_place=True)
         self.before: dict[str, dict[str, Any]] = {}
         self.state_before: dict[str, dict[str, Any]] = {}
@@ -225,16 +233,38 @@ class Facts:
 class Teller:
     """Finds the sentences of one topic, and keeps that topic's memory of one run.
 
-    The narrator tries the first four methods in order. Each returns a sentence, `SILENT`, or None to leave the event
-    to the next teller. The last two add to the story.
+    The narrator takes the first answer of the first four methods. Each returns a sentence, `SILENT`, or None to leave
+    the event to the next teller. The last two add to the story. A teller is asked about an event even if another has
+    told it, so that its memory has no gaps.
 
     Attributes:
         nodes: those whose class declares a word of this topic.
+        knows_protocol: False if it knows nothing of what the servers are for, and so assumes nothing of their code.
     """
+
+    knows_protocol = True
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         self.facts, self.nodes = facts, nodes
         self.reading, self.scene = facts.reading, facts.scene
+
+    def may_say(self, said: Said | str, event: Event | None = None) -> bool:
+        """Whether one of its sentences may be told. A situation has no event.
+
+        A message or a timer is about the node that handles it. Any other sentence may be about any node.
+        """
+        users, with_own_words = self.facts.wording.users_nodes, self.facts.wording.own_words
+        if said is SILENT or not (users or with_own_words):
+            return True
+        if event and event.kind in STEPS:
+            is_users, has_own_words = event.node in users, event.node in with_own_words
+        else:
+            is_users = self.knows_protocol and bool(users)
+            has_own_words = not with_own_words.isdisjoint(self.nodes)
+        basis = Basis.ATTESTED if isinstance(said, Attested) else getattr(said, "basis", Basis.COURSE)
+        if has_own_words and self.knows_protocol:
+            return basis is Basis.BARE
+        return basis is not Basis.COURSE or not is_users
 
     def tell_event(self, event: Event) -> Said | None:
         """Tells any event of the run, including faults and the steps of nodes without this topic's word."""
@@ -267,7 +297,7 @@ def overriding(tellers: list[Teller], method: str) -> list[Teller]:
 
 
 class SoleTeller(Teller):
-    """Tells all messages and timers of its servers, so that no other topic is asked about them.
+    """Tells all messages and timers of its servers, so that no other topic tells them.
 
     Attributes:
         needs: attributes of which a server must show at least one; if empty, every server is told.

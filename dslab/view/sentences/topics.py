@@ -102,7 +102,6 @@ TOPICS: dict[type[Teller], set[str]] = {
     TotalOrders: {"total_order"},
     Mutexes: {"mutex"},
 }
-OF_ANY_PROTOCOL = (Clients, Graphs, Programs)  # they know nothing of what the servers are for
 
 
 def tellers_for(facts: Facts) -> list[Teller]:

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from dslab.sim import System
 from dslab.sim.properties import Violation
-from dslab.view.captions import Wording, wording
+from dslab.view.captions import Wording, node_wording, wording
 from dslab.view.charts.drawing import valid_xml
 from dslab.view.charts.marks import note as note_mark
 from dslab.view.charts.marks import wrapped
@@ -17,7 +17,7 @@ from dslab.view.gloss import reply_types
 from dslab.view.interleaving import Interleaving, interleaving
 from dslab.view.keyframes import key_frames
 from dslab.view.lanes import Still, draw, lay_out, lay_out_disagreement
-from dslab.view.narrate import narrate
+from dslab.view.narrate import narrate_with_story
 from dslab.view.scene import NodeScene, Reading, Scene, scene_at, scenes_at
 from dslab.view.strip import strip
 from dslab.view.survey import survey
@@ -72,7 +72,7 @@ def storyboard(
     note = f"{verdict} {note}".strip()
     if run := interleaving(reading):
         return _of_threads(run, title, also, note, asking, verdict)
-    facts, says = facts or survey(reading), says or narrate(reading)
+    facts, says = facts or survey(reading), says or narrate_with_story(reading, system and node_wording(system))[0]
     frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
     *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
     captions = [_caption(facts, says, event, scene) for event, scene in zip(frames, scenes, strict=True)]

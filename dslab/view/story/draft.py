@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from dslab.sim import Event, MessageRecord
 
-from ..captions import Wording
 from ..scene import changed_state
 from ..sentences.clients import RETRY
-from ..sentences.teller import SILENT, Facts, Teller, TurningPoint, overriding
-from ..sentences.topics import OF_ANY_PROTOCOL
+from ..sentences.teller import ODD_STATE, SILENT, STEPS, Facts, Teller, TurningPoint, overriding
+from ..sentences.witness import tell_bare_facts
 from ..words import Said
 from .general import FAULTS, STEP, caption_turn, general_turn, lost_message, overtaken
 from .requests import tell_retry
 from .standing import Faults, Silence, Waits
-
-ODD_STATE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 
 
 class Draft:
@@ -28,8 +25,8 @@ class Draft:
         error: the last that a topic has raised. A half-written class costs it a sentence, and the lab goes on.
     """
 
-    def __init__(self, facts: Facts, tellers: list[Teller], wording: Wording) -> None:
-        self._wording = wording
+    def __init__(self, facts: Facts, tellers: list[Teller]) -> None:
+        self._wording = facts.wording
         self.turns: dict[int, TurningPoint] = {}
         self.lulls: set[int] = set()  # the events whose caption says how things stand, and not what happens
         self.situations: dict[int, tuple[str, ...]] = {}
@@ -38,7 +35,7 @@ class Draft:
         self.facts, self.scene = facts, facts.scene
         self._with_turns = overriding(tellers, "tell_turn")
         self._with_situations = overriding(tellers, "tell_situation")
-        declared = {node for teller in tellers if not isinstance(teller, OF_ANY_PROTOCOL) for node in teller.nodes}
+        declared = {node for teller in tellers if teller.knows_protocol for node in teller.nodes}
         self._with_topic = declared | set(facts.scene.clients)
         self._faults, self._waits = Faults(facts), Waits(facts)
         self._silence = None if declared else Silence(facts)
@@ -68,17 +65,35 @@ class Draft:
             cause, *others = (declared,) if declared or not self._unrepaired else self._unrepaired
             self.situations[event.id] = cause, silent, waiting, *others
 
-    def _turn(self, event: Event, said: Said | None) -> TurningPoint | None:
+    def _topics_turn(self, event: Event, said: Said | None) -> Said | None:
+        """Asks every teller, and returns the first answer that may be told."""
+        answer = None
         for teller in self._with_turns:
             try:
                 told = teller.tell_turn(event, said)
             except ODD_STATE as error:
-                self.error = f"{type(teller).__name__}.tell_turn: {error!r}"
+                if answer is None:
+                    self.error = f"{type(teller).__name__}.tell_turn: {error!r}"
                 continue
-            if told is SILENT:
-                return None
-            if told and isinstance(told, TurningPoint):
-                return told
+            if answer is None and told is SILENT:
+                answer = told
+            elif answer is None and isinstance(told, TurningPoint):
+                answer = told if teller.may_say(told, event) else self._retold(event, told, said)
+        return answer
+
+    def _retold(self, event: Event, withheld: TurningPoint, caption: Said | None) -> TurningPoint | None:
+        """A step keeps its place in the story, with words that are true of any code."""
+        if event.kind not in STEPS:
+            return None
+        if caption is None or event.id in self.lulls:
+            caption = tell_bare_facts(self.facts, event)
+        turn = withheld.retold(caption)
+        turn.kind = withheld.kind
+        return turn
+
+    def _turn(self, event: Event, said: Said | None) -> TurningPoint | None:
+        if told := self._topics_turn(event, said):
+            return told if isinstance(told, TurningPoint) else None
         if said is None:
             return self._loss(event) if event.kind == "drop" else None
         if isinstance(said, TurningPoint):
@@ -119,7 +134,8 @@ class Draft:
     def _situation(self) -> str:
         for teller in self._with_situations:
             try:
-                if told := teller.tell_situation():
+                told = teller.tell_situation()
+                if told and teller.may_say(told):
                     return told
             except ODD_STATE as error:
                 self.error = f"{type(teller).__name__}.tell_situation: {error!r}"
