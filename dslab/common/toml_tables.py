@@ -53,8 +53,10 @@ def read_toml(text: str, parse_float: Callable[[str], Any] = float) -> dict[str,
     except tomllib.TOMLDecodeError as error:
         refuse_merge_conflict(text)
         reason, _, place = str(error).partition(" (at ")
-        found = re.match(r"line (\d+)", place)
+        found = re.match(r"line (\d+), (column \d+)", place)
         line = int(found[1]) if found else len(text.splitlines())
+        if found:
+            reason += f", in {found[2]}"
         advice = pasted_hint(text, error) or (
             '; check its commas and brackets, put strings in straight quotes, and write paths with "/" and numbers '
             "with a decimal point"

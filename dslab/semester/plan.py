@@ -52,13 +52,18 @@ def nearest(word: str, words: Collection[str]) -> str:
 
 def _misplaced(kind: str) -> dict[str, str]:
     """Say where each key belongs, if a table of this kind does not allow it."""
-    advice = dict.fromkeys(KEYS[""], MOVE_TO_TOP) if kind else {}
+    top_keys = KEYS[""]
+    # These keys are valid at the top too, but whoever misplaces one usually means a piece of work.
+    meant_for_work = {*_RULINGS, "confirm"}
     headers = defaultdict(list)
-    for home in filter(None, KEYS):
-        for name in KEYS[home]:
-            if name not in KEYS[""] or name in (*_RULINGS, "confirm"):
-                headers[name].append(f"[[{_header(home)}]]")
-    return advice | {name: f"it belongs below {' or '.join(homes)}" for name, homes in headers.items()}
+    for entry_kind, names in KEYS.items():
+        for name in names:
+            if entry_kind and (name in meant_for_work or name not in top_keys):
+                headers[name].append(f"[[{_header(entry_kind)}]]")
+    advice = {name: f"it belongs below {' or '.join(homes)}" for name, homes in headers.items()}
+    for name in top_keys:
+        advice.setdefault(name, MOVE_TO_TOP)
+    return advice
 
 
 def _header(kind: str) -> str:
@@ -81,11 +86,11 @@ class Section(Table):
         return GradebookError(f"{self.where}: {text}")
 
     def error_at(self, key: str, text: str, value: str = "") -> GradebookError:
-        """As `error`, since a message names the entry and not the line."""
+        """Returns an error that names this entry. The semester file's messages give no line numbers."""
         return self.error(text)
 
     def quote(self, value: object) -> str:
-        """As `quoted`."""
+        """Returns a value on one line and without control characters, since it may come from a student."""
         return quoted(value)
 
     def sections(self, kind: str) -> list[Section]:
