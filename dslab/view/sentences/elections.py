@@ -75,7 +75,8 @@ class Elections(Teller):
         return f"{sender}'s message carries {term_words(node)}, which is newer than {node.id}'s own."
 
     def _wins(self, event: Event, node: Any, old: dict[str, Any]) -> Said:
-        self.elected = node
+        if "election" in node.shown_as:  # a primary is appointed, so it has no followers with election timers
+            self.elected = node
         term, servers = node.term, len(self.scene.voters_of(node.id))
         if servers == 1:
             return say(f"{node.id} becomes leader{period(node)}",
