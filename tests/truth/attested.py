@@ -104,9 +104,9 @@ def _sentences(said):
     return [words.plain_text(sentence).removesuffix(".") for sentence in sentences if sentence]
 
 
-def false_claims(run, claims):
-    """Return the attested sentences that are false or have no claim, if all servers count as a user's."""
-    says, draft = _narration(run, read(run.trace), as_users=True)
+def false_claims(run, claims, as_users=True):
+    """Return the attested sentences that are false or have no claim. With `as_users`, all servers count as a user's."""
+    says, draft = _narration(run, read(run.trace), as_users)
     truth = Truth(run.trace)
     found = []
     situation = ""
@@ -182,11 +182,12 @@ def _all_sentences(run, reading, as_users):
     return found
 
 
-def changed_by_hiding(run, true=()):
+def changed_by_hiding(run, true=(), also=()):
     """Return each sentence that appears when one attribute is hidden, unless a pattern in `true` matches all of it.
 
     The run is the same, so such a sentence has probably taken the missing value for 0, "nothing" or "never". The
-    servers count once as the course's, and once as a user's.
+    servers count once as the course's, and once as a user's. `also` names attributes that a teller reads although no
+    word declares them.
     """
     reading = read(run.trace)
     recorded = {change[0] for event in reading.events for change in event.patch}
@@ -197,7 +198,7 @@ def changed_by_hiding(run, true=()):
     for event, sentences in _all_sentences(run, reading, as_users=True).items():
         known[event] |= sentences
     changed = set()
-    for name in names:
+    for name in {*names, *also}:
         patches = ([change for change in event.patch if change[0] != name] for event in reading.events)
         events = [event._replace(patch=patch) for event, patch in zip(reading.events, patches, strict=True)]
         for as_users in (False, True):

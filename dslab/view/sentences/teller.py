@@ -87,6 +87,14 @@ def turning(said: Said, series: str, *news: object, major: bool = False, why: bo
     return turn
 
 
+def with_fact(said: Said, reason: str | tuple[str, ...]) -> Said:
+    """Returns the same headline with a reason that is true of any code. It is attested if the headline was."""
+    retold = said.with_reason(reason)
+    if said.basis is Basis.ATTESTED:
+        retold.basis = Basis.ATTESTED
+    return retold
+
+
 def is_majority(count: int, scene: Scene) -> bool:
     """Whether so many servers are more than half, whatever number the servers themselves wait for."""
     return 2 * count > len(scene.voters)
@@ -160,6 +168,15 @@ class Facts:
         writes = [write.id for write in self._writes
                   if write.node == event.node and (write.cause or 0) <= event.id < write.id]
         return self.sent_in.get(writes[-1], []) if writes else []
+
+    def sent_by(self, event: Event, kind: str | None = None) -> list[MessageRecord]:
+        """Returns what a step sends, at once or after its disk write, without the network's duplicates."""
+        sent = self.sent_in.get(event.id) or self.sent_once_saved(event)
+        return [m for m in sent if m.copy_of is None and kind in (None, m.type)]
+
+    def is_users(self, node: str | None) -> bool:
+        """Whether a node runs a user's code."""
+        return node in self.wording.users_nodes
 
     def unless_stopped(self, source: str, target: Any, does: str, as_it: bool = False) -> str:
         """Ends a sentence with what keeps a message from its receiver. With `as_it`, the sender is called "it"."""
