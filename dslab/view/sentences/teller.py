@@ -243,6 +243,10 @@ class Facts:
         """Whether an action made this timer run out before its time."""
         return event.cause is not None and self.reading.events[event.cause].kind == "timeout"
 
+    def got(self, event: Event) -> MessageRecord | None:
+        """Returns the message that an event delivers, if any."""
+        return self.reading.messages[event.message or 0] if event.kind == "deliver" else None
+
     def sender(self, event: Event) -> str | None:
         return None if event.message is None else self.reading.messages[event.message].source
 
