@@ -18,12 +18,6 @@ def _table(fields: dict[str, Any], name: str) -> dict[str, Any]:
     return table if isinstance(table, dict) else {}
 
 
-def unheard(fields: dict[str, Any], stamp: Any) -> list[str]:
-    """The peers whose timestamps so far are all below this one."""
-    return [peer for peer, highest in _table(fields, "heard").items()
-            if isinstance(highest, int) and isinstance(stamp, int) and highest < stamp]
-
-
 def locks(fields: dict[str, Any], state: str) -> list[str]:
     """The locks that are "wanted", or those that are "held"."""
     return [lock for lock, now in _table(fields, "state").items() if now == state]

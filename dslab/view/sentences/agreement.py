@@ -10,7 +10,8 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import LEADING, NodeScene, Scene, changed_state, index_of
-from ..words import Kind, Said, number_word, say, with_pronoun
+from ..words import Attested, Basis, Kind, Said, attest, number_word, say, with_pronoun
+from .agreement_votes import Votes
 from .leaders import out_of_reach
 from .teller import Facts, Teller, TurningPoint, turning
 
@@ -27,6 +28,8 @@ class Agreement(Teller):
         self.lied_about: set[str] = set()     # the numbers for which the first primary has sent different requests
         self.executed: set[tuple[str, Any]] = set()     # each number and digest that a correct replica has executed
         self.quorum: int | None = None        # its size, once the run has shown it
+        self._sizes: dict[str, int] = {}      # the same for each replica, since users' replicas may differ
+        self._votes = Votes(facts)
 
     @cached_property
     def _first_treason(self) -> int:
@@ -46,9 +49,10 @@ class Agreement(Teller):
         # what has come furthest in this event is the news
         number = max(new, key=lambda n: STATES.index(slots[n]["state"]))
         slot, was = slots[number], before.get(number, {"state": "empty", "prepares": {}, "commits": {}})
+        if not self._votes.bear_out(event, node.id, number):
+            return None
         if slot["state"] != was["state"] and slot["state"] != "empty":
-            got = self.reading.messages[event.message] if event.message is not None else None
-            self._learn_quorum(node, got, slot, was)
+            self._learn_quorum(node, self.facts.got(event), slot, was)
             return self._advances(event, node, number, slot)
         return self._hears(event, node, number, slot, was)
 
@@ -59,12 +63,14 @@ class Agreement(Teller):
             return odd
         if not isinstance(said, TurningPoint):
             return None
-        if said.series == "executes" and (agreed := self._all_executed(self.scene.nodes[event.node])):
+        if said.series == "executes" and (agreed := self._all_executed(event, self.scene.nodes[event.node])):
             return turning(agreed, "all execute", agreed, major=True, why=True)
         headline, reason = said.told
         if reason:
             reason = self._cause(event, self.scene.nodes[event.node], said.series) or reason
         headline, reason = (REQUEST_ID.sub("", text).replace("`null`", "`no-op`") for text in (headline, reason))
+        if said.basis is Basis.ATTESTED:
+            return said.retold(attest(headline, reason, said.kind))
         return said.retold(say(headline, reason, said.kind))
 
     def _learn_quorum(
@@ -74,10 +80,10 @@ class Agreement(Teller):
         if isinstance(shown := node.state.get("quorum"), int):
             self.quorum = shown
         elif got and got.type == "Prepare" and was["state"] == "pre-prepared" and not _dissenters(slot):
-            self.quorum = len(_backers(slot, "prepares")) + 1
+            self.quorum = self._sizes[node.id] = len(_backers(slot, "prepares")) + 1
 
     def _too_few(self, what: str, count: int) -> str | None:
-        if self.quorum is None or count >= self.quorum:
+        if self.quorum is None or count >= self.quorum or self.facts.wording.users_nodes:
             return None
         needed = number_word(self.quorum)
         return f"It has `{what}` from only {replicas(self.scene, count)}, but a quorum takes {needed}."
@@ -90,72 +96,90 @@ class Agreement(Teller):
         number = str(got.fields.get("sequence"))
         slot = slots_of(node.fields.get("slots")).get(number)
         was = slots_of(self.facts.before.get(node.id, {}).get("slots")).get(number)
-        if not slot or not was or slot["state"] == was["state"]:
+        if not slot or not was or slot["state"] == was["state"] or not self._votes.bear_out(event, node.id, number):
             return None
         if got.fields.get("digest") != slot["digest"]:
             does = "executes" if slot["state"] == "executed" else "goes ahead with"
             said = say(_numbered(f"{node.id} {does}", slot["digest"], number),
                        f"It counts {got.source}'s `{got.type}`, although that is for {request(got.fields['digest'])}.")
             return turning(said, "miscounts", node.id, number, major=True, why=True)
-        if slot["state"] == "committed" and (gap := _stuck_at(node, self.nodes)):
+        gap = _stuck_at(node, self.nodes) if slot["state"] == "committed" else None
+        if gap and self._votes.bear_out(event, node.id, gap):
             held = node.fields["slots"][gap]
             others = _dissenters(held)
             reason = f"{listed(others)} {'have' if others[1:] else 'has'} another request there"
-            said = say(f"{node.id} is stuck at sequence number {gap}",
-                       (f"It was sent {request(held['digest'])} as number {gap}, but {reason}.", f"{reason}."))
+            said = attest(f"{node.id} is stuck at sequence number {gap}",
+                          (f"It was sent {request(held['digest'])} as number {gap}, but {reason}.", f"{reason}."))
             return turning(said, "stuck", node.id, gap, major=True, why=True)
         return None
 
-    def _all_executed(self, last: NodeScene) -> Said | None:
+    def _all_executed(self, event: Event, last: NodeScene) -> Said | None:
         """Sums up a run's first requests, once every correct replica has executed them and knows of no other."""
         slots = last.fields["slots"]
         order = [slots[number]["digest"] for number in sorted(slots, key=int)]
         requests = [REQUEST_ID.sub("", f"`{digest}`") for digest in order if digest != "null"]
-        if len(requests) not in (1, 2) or not last.state["last_executed"] == len(order) == len(self.executed):
+        if len(requests) not in (1, 2) or not last.state.get("last_executed") == len(order) == len(self.executed):
             return None
         correct = [self.scene.nodes[name] for name in self.nodes if not self.scene.nodes[name].traitor]
         done = {number: (slot["digest"], "executed") for number, slot in slots.items()}
         for node in correct:
             if {number: (slot["digest"], slot["state"]) for number, slot in node.fields["slots"].items()} != done:
                 return None
+            if not all(self._votes.bear_out(event, node.id, number) for number in done):
+                return None
         who = "All replicas" if len(correct) == len(self.nodes) else "All correct replicas"
         headline = (f"{who} execute {', then '.join(requests)}", f"{who} execute the same requests")
-        first, primary = self.scene.nodes[self.nodes[0]], last.state["primary"]
-        if first.traitor and primary != first.id:
+        first, primary = self.scene.nodes[self.nodes[0]], last.state.get("primary")
+        if first.traitor and primary not in (None, first.id):
             if order[0] == "null" and "1" in self.lied_about and last.term == 1:
                 why = f"{first.id}'s lie left #1 without a quorum, so {primary} took over and made it a `no-op`."
-                return say(headline, why)
-            return say(headline, f"They gave up on the Byzantine {first.id} and made {primary} their primary.")
+                return attest(headline, why)
+            return attest(headline, f"They gave up on the Byzantine {first.id} and made {primary} their primary.")
         least = min(len(_backers(slot, "commits")) for node in correct for slot in node.fields["slots"].values())
-        return say(headline, f"Each has matching `Commit` messages from at least {replicas(self.scene, least)}.")
+        return attest(headline, f"Each has matching `Commit` messages from at least {replicas(self.scene, least)}.")
 
     def _cause(self, event: Event, node: NodeScene, kind: str) -> str | None:
         """Says which messages, or the lack of which, have led to a turning point of this kind."""
-        slots = node.fields["slots"]
+        slots = slots_of(node.fields.get("slots"))
         if kind == "asks for view" and event.kind == "timer" and not self.facts.hurried(event):
-            return self._why_stuck(self.facts.state_before[node.id])
+            return self._why_stuck(event, node.id)
         got = self.reading.messages[event.message or 0]
         if event.kind != "deliver" or not (slot := slots.get(str(got.fields.get("sequence")))):
             return None
-        digest, primary = slot["digest"], node.state["primary"]
-        if kind == "contradicts" and self.scene.nodes[primary].traitor and got.source != primary and not got.forged:
-            if node.term == 0:
-                self.lied_about.add(str(got.fields["sequence"]))
-            return f"The primary {primary} sent `{got.fields['digest']}` to {got.source} but `{digest}` to {node.id}."
+        digest = slot["digest"]
+        if kind == "contradicts":
+            return self._two_faces(event, got, digest)
         if kind == "prepared":
             count = len(_backers(slot, "prepares")) + 1
             enough = f"It has `{digest}` from {replicas(self.scene, count)} and does not wait for more."
             return self._too_few(digest, count) or enough
         if kind == "executes" and len(names := _backers(slot, "commits")) in range(2, 6):
             number = str(got.fields["sequence"])
-            if rival := self._rival(number, slot):
+            if (rival := self._rival(number, slot)) and self._votes.bear_out(event, rival, number):
                 theirs = _backers(self.scene.nodes[rival].fields["slots"][number], "commits")
                 if shared := [name for name in names if name in theirs]:
                     return f"Its quorum and {rival}'s share only the Byzantine {listed(shared)}."
                 return f"Its quorum of {listed(names)} shares no replica with {rival}'s."
-            size = f" Its quorum size is {self.quorum} of {len(self.nodes)}." if self.quorum else ""
+            quorum = self.quorum
+            if self.facts.is_users(node.id):    # only if it has waited for as many in both phases
+                quorum = len(names) if self._sizes.get(node.id) == len(names) else None
+            size = f" Its quorum size is {quorum} of {len(self.nodes)}." if quorum else ""
             return self._too_few("Commit", len(names)) or f"It has `Commit` from {listed(names)}.{size}"
         return None
+
+    def _two_faces(self, event: Event, got: MessageRecord, digest: Any) -> str | None:
+        """Says that a Byzantine primary has sent different requests to the sender and the receiver of a vote."""
+        me, number, theirs = got.target, str(got.fields["sequence"]), got.fields["digest"]
+        primary = self.scene.nodes[me].fields.get("primary")
+        if primary in (None, got.source) or not self.scene.nodes[primary].traitor or got.forged:
+            return None
+        for name, told in ((me, digest), (got.source, theirs)) if self.facts.is_users(me) else ():
+            proposals = self._votes.received(event, name, "PrePrepare", number)
+            if all((one.source, one.fields.get("digest")) != (primary, told) for one in proposals):
+                return None
+        if got.fields.get("view") == 0:
+            self.lied_about.add(number)
+        return f"The primary {primary} sent `{theirs}` to {got.source} but `{digest}` to {me}."
 
     def _rival(self, number: str, slot: dict[str, Any]) -> str | None:
         """A correct replica that has executed another request, with no correct replica in both quorums."""
@@ -167,54 +191,74 @@ class Agreement(Teller):
                 return name
         return None
 
-    def _why_stuck(self, state: dict[str, Any]) -> str:
-        number = state["last_executed"] + 1
-        slot = state["slots"].get(str(number))
+    def _why_stuck(self, event: Event, me: str) -> str | None:
+        state = self.facts.state_before[me]
+        if not state.keys() >= {"last_executed", "slots", "primary"}:
+            return None
+        number = str(state["last_executed"] + 1)
+        slot = state["slots"].get(number)
         if not slot or slot["digest"] is None:
-            return f"A request is waiting, but sequence number {number} has not arrived from {state['primary']}."
+            missing = f"number {number} has not arrived from {state['primary']}."
+            if not self.facts.is_users(me):
+                return f"A request is waiting, but sequence {missing}"
+            return None if self._votes.received(event, me, "PrePrepare", number) else f"Sequence {missing}"
+        if self.facts.is_users(me):
+            is_unchanged = slot == self.scene.nodes[me].fields["slots"].get(number)
+            if not is_unchanged or not self._votes.bear_out(event, me, number):
+                return None
         is_prepared = slot["state"] != "pre-prepared"
         count = len(_backers(slot, "commits")) if is_prepared else len(_backers(slot, "prepares")) + 1
         what = "Commit" if is_prepared else slot["digest"]
         return f"It has `{what}` for sequence number {number} from only {count} of {len(self.nodes)} replicas."
 
-    def _advances(self, event: Event, node: NodeScene, number: str, slot: dict[str, Any]) -> Said:
+    def _advances(self, event: Event, node: NodeScene, number: str, slot: dict[str, Any]) -> Said | None:
         me, digest, state = node.id, slot["digest"], slot["state"]
-        same = {phase: len(_backers(slot, phase)) for phase in ("prepares", "commits")}
-        if state == "executed" and {"last_executed", "replies"}.isdisjoint(changed_state(event)):
-            return say(_numbered(f"{me} commits", digest, number),
-                       "It has executed this number before, so it runs nothing.")
-        if state == "executed" and digest != "null" and "replies" in node.state.keys() - changed_state(event):
-            return say(_numbered(f"{me} skips", digest, number),
-                       "It has already executed this request, or a later one from the same client.")
         if state == "executed":
-            headline = _numbered(f"{me} executes", digest, number)
-            does = "counts that as a quorum" if same["commits"] > 1 else "does not wait for more"
-            enough = f"It has `Commit` from {replicas(self.scene, same['commits'])} and {does}."
-            said = say(headline, self._too_few("Commit", same["commits"]) or enough)
-            is_first = str(number) == "1"
-            return said if node.traitor else turning(said, "executes", number, digest, major=is_first, why=is_first)
+            return self._executes(event, node, number, slot)
         if state == "committed":
-            return say(f"{me} marks sequence number {number} as committed",
-                       "It has to execute the lower sequence numbers first.")
+            executed = node.fields.get("last_executed")
+            has_gap = isinstance(executed, int) and executed + 1 < int(number)
+            return attest(f"{me} marks sequence number {number} as committed",
+                          "It has to execute the lower sequence numbers first." if has_gap else "")
+        told = {record.type for record in self.facts.sent_by(event) if str(record.fields.get("sequence")) == number}
+        if self.facts.is_users(me) and told.isdisjoint({"Commit"} if state == "prepared" else {"PrePrepare", "Prepare"}):
+            return None
         if state == "prepared":
-            said = say(
-                _numbered(f"{me} is prepared for", digest, number),
-                self._too_few(request(digest).strip("`"), same["prepares"] + 1)
-                or f"It counts {replicas(self.scene, same['prepares'] + 1)} as a quorum, including the primary.",
-            )
+            count = len(_backers(slot, "prepares")) + 1
+            said = attest(_numbered(f"{me} is prepared for", digest, number),
+                          self._too_few(request(digest).strip("`"), count)
+                          or f"It counts {replicas(self.scene, count)} as a quorum, including the primary.")
             return turning(said, "prepared", number, digest, why=True, times=2)
         why = self.facts.unreached(me, self.scene.servers)
         in_vain = why and f"It tells the others, but {with_pronoun(me, why)}."
-        if node.role in LEADING:
+        if "PrePrepare" in told or (node.role in LEADING and "Prepare" not in told):
             headline = (REQUEST_ID.sub("", f"{me} assigns sequence number {number} to `{digest}`"),
                         f"{me} assigns sequence number {number}")
             usual = "It tells the other replicas, so that they can compare what they received."
-            said = say(headline, self._lie(event, digest) or in_vain or usual)
+            said = attest(headline, self._lie(event, digest) or in_vain or usual)
             return turning(said, "gives number", node.term, why=True)
         headline = _numbered(f"{me} accepts", digest, number)
-        said = say(headline, in_vain or "It tells the others so that they can check they received the same request.")
+        said = attest(headline, in_vain or "It tells the others so that they can check they received the same request.")
         is_calm_start = str(number) == "1" and node.term == 0 and event.id < self._first_treason
         return turning(said, "accepts", why=True, times=1) if is_calm_start else said
+
+    def _executes(self, event: Event, node: NodeScene, number: str, slot: dict[str, Any]) -> Said | None:
+        me, digest, count = node.id, slot["digest"], len(_backers(slot, "commits"))
+        before = self.facts.before.get(me, {}).get("last_executed")
+        if isinstance(before, int) and int(number) <= before and not self.facts.sent_by(event, "Reply"):
+            return attest(_numbered(f"{me} commits", digest, number),
+                          "It has executed this number before, so it runs nothing.")
+        if digest != "null" and not self.facts.sent_by(event, "Reply") and "replies" not in changed_state(event):
+            client, serial, _ = slot["request"]
+            if client not in node.state.get("replies", ()) or node.state["replies"][client][0] < serial:
+                return None
+            return attest(_numbered(f"{me} skips", digest, number),
+                          "It has already executed this request, or a later one from the same client.")
+        does = "counts that as a quorum" if count > 1 else "does not wait for more"
+        enough = f"It has `Commit` from {replicas(self.scene, count)} and {does}."
+        said = attest(_numbered(f"{me} executes", digest, number), self._too_few("Commit", count) or enough)
+        is_first = number == "1"
+        return said if node.traitor else turning(said, "executes", number, digest, major=is_first, why=is_first)
 
     def _lie(self, event: Event, digest: Any) -> tuple[str, ...]:
         """Says to whom a primary sends another request than the one that it has numbered."""
@@ -235,11 +279,12 @@ class Agreement(Teller):
             return None
         me, digest, said = node.id, slot["digest"], slot[phase][sender]
         if digest is None:
-            return say(f"{me} hears from {sender} about sequence number {number}",
-                       "It is still waiting for the primary's message.", Kind.CONTACT)
+            has_proposal = self.facts.is_users(me) and self._votes.received(event, me, "PrePrepare", number)
+            return attest(f"{me} hears from {sender} about sequence number {number}",
+                          "" if has_proposal else "It is still waiting for the primary's message.", Kind.CONTACT)
         if said != digest:
             why = "A replica has lied." if self._first_treason < event.id else "A replica is faulty."
-            told = say(
+            told = attest(
                 f"{sender} contradicts {me} about sequence number {number}",
                 (f"{sender} says `{said}`, but {me} received `{digest}`. {why}".replace("`null`", "`no-op`"), why),
             )
@@ -247,9 +292,9 @@ class Agreement(Teller):
         same = len(_backers(slot, phase))
         if phase == "prepares":
             reason = f"{me} has this request from {replicas(self.scene, same + 1)}, including the primary."
-            return say(f"{sender} agrees with {me} about sequence number {number}", reason)
-        return say(f"{sender} sends {me} `Commit` for sequence number {number}",
-                   f"{me} has `Commit` from {replicas(self.scene, same)}.")
+            return attest(f"{sender} agrees with {me} about sequence number {number}", reason)
+        return attest(f"{sender} sends {me} `Commit` for sequence number {number}",
+                      f"{me} has `Commit` from {replicas(self.scene, same)}.")
 
     def _forgets(self, node: NodeScene, before: dict[str, Any], slots: dict[str, Any]) -> Said:
         gone = [number for number in before if number not in slots]
@@ -267,12 +312,19 @@ class Orders(Teller):
         super().__init__(facts, nodes)
         self.executed: dict[str, tuple[str, Any]] = {}     # by number, the first correct replica and its digest
         self.disagreement = ""
+        self._votes = Votes(facts)
+        self._event: Event | None = None
+        self._has_replied = False       # a correct replica has sent a client a result
 
     def tell_event(self, event: Event) -> None:
+        self._event = event
         if event.node not in self.nodes:
             return
         node, changed = self.scene.nodes[event.node], changed_state(event)
-        may_reuse_number = node.term > 0 and "slots" in changed
+        if not self._has_replied and not node.traitor:
+            self._has_replied = any(record.type == "Reply" for record in self.facts.sent_in.get(event.id, ()))
+        is_first_view = node.fields.get("view") == 0 and "last_executed" in node.fields
+        may_reuse_number = not is_first_view and "slots" in changed
         if "last_executed" not in changed and not may_reuse_number:
             return
         for number, slot in slots_of(node.fields.get("slots")).items():
@@ -283,6 +335,10 @@ class Orders(Teller):
                     self.disagreement = f"{who} executed different requests at sequence number {number}."
 
     def tell_situation(self) -> str | None:
+        situation = self._situation()
+        return Attested(situation) if situation else None
+
+    def _situation(self) -> str | None:
         running = [self.scene.nodes[name] for name in self.nodes if self.scene.is_up(name)]
         if self.disagreement:
             return self.disagreement
@@ -290,13 +346,13 @@ class Orders(Teller):
             return f"{out_of_reach(self.scene, self.nodes)}, so at most two thirds of the replicas are running."
         changing = [node for node in running if node.role == CHANGING]
         is_alone = len(changing) == 1 and sum(node.term >= changing[0].term for node in running) == 1
-        if is_alone and changing[0].state["last_executed"] < len(self.executed):
+        if is_alone and changing[0].state.get("last_executed", len(self.executed)) < len(self.executed):
             return f"{changing[0].id} has fallen behind, but is the only one asking for a new view."
         if 3 * len(changing) >= len(self.nodes):
             return "Replicas are waiting for a quorum to start a new view."
         for node in running:
             gap = None if node.traitor or node.role == CHANGING else _stuck_at(node, self.nodes)
-            if gap in self.executed:
+            if self._event and gap in self.executed and self._votes.bear_out(self._event, node.id, gap):
                 held = request(node.fields["slots"][gap]["digest"])
                 return f"{node.id} is stuck: it finds no quorum for {held} as number {gap}."
         faulty = faulty_servers(self.scene)     # left out above, where a lab would make it the headline of other news
@@ -304,6 +360,8 @@ class Orders(Teller):
             return None     # the general line names the fault
         if self.executed:
             return f"{faulty}Correct replicas agree on what they have executed."
+        if self._has_replied or any("slots" not in node.fields for node in running):
+            return faulty.strip() or None
         return f"{faulty}No correct replica has executed a request." if faulty else None
 
 
@@ -322,7 +380,9 @@ def request(digest: Any) -> str:
 
 def _stuck_at(node: NodeScene, names: list[str]) -> str | None:
     """The next number to execute, if every backup has spoken about it and too many name another request."""
-    number = str(index_of(node.state.get("last_executed")) + 1)
+    if "last_executed" not in node.state:
+        return None
+    number = str(index_of(node.state["last_executed"]) + 1)
     slot = slots_of(node.fields.get("slots")).get(number)
     has_heard_all = slot and slot["state"] == "pre-prepared" and len(slot["prepares"]) == len(names) - 1
     return number if slot and has_heard_all and _dissenters(slot) else None

@@ -1,381 +1,66 @@
-"""The words for ballots: who starts one, who promises what, which value may be proposed and when it is chosen."""
+"""The words for ballots: who starts one, who promises what, which value may be proposed and when it is chosen.
+
+They tell a single decree from its messages, which ballot_record.py collects. A ballot is [counter, proposer] or a
+number. A method that tells a step returns its caption, and leaves a turning point with other words in `_turn`.
+"""
 
 from __future__ import annotations
 
-from functools import cached_property
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import LEADING, STATUS, WORLD, NodeScene, changed_state
-from ..words import HEADLINE, Kind, Said, counted, fit, in_words, payload, say, shorten, without_none
+from ..scene import STATUS, WORLD, changed_state
+from ..words import Attested, Kind, Said, attest, counted, in_words, say, shorten, without_none
+from .ballot_record import ANSWERS, BallotRecord, Proposal, Round, report_in
 from .leaders import out_of_reach
 from .replicas import is_below
-from .teller import Facts, Teller, turning
+from .teller import STEPS, Facts, Teller, turning
 
 FINAL = "From now on, no other value may be chosen."
 
 
-class Ballots(Teller):
-    """Tells changes of `ballot`, `phase`, `promises`, `accepts`, `chosen` (a proposer's), `promised` and
-    `accepted_ballot` (an acceptor's) and `slots` {number: {"ballot", "value", "chosen"}}; a ballot is
-    [counter, proposer] or a number.
-    """
-
-    def __init__(self, facts: Facts, nodes: list[str]) -> None:
-        super().__init__(facts, nodes)
-        self.reports: dict[str, tuple[str, Any]] = {}       # by ballot: who made the highest report, and its value
-        self.rejected: dict[str, MessageRecord] = {}        # by ballot: an Accept that a promise for it has kept out
-
-    @cached_property
-    def _replies(self) -> dict[int | None, MessageRecord]:
-        """Each `Promise` and `Accepted`, by the event that it answers. It may have left only after a write."""
-        replies = {}
-        for record in self.reading.messages:
-            if record.type in ("Promise", "Accepted") and record.sent_event is not None:
-                sent = self.reading.events[record.sent_event]
-                replies[sent.cause if sent.kind == "write" else sent.id] = record
-        return replies
-
-    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
-        fields = node.fields
-        if "slots" in changed and (told := self._slot(node, old)):
-            return told
-        if "phase" in fields and ("ballot" in changed or "phase" in changed):
-            return self._proposes(event, node, old)
-        if "promises" in changed and fields.get("promises"):
-            return self._promised(event, node)
-        if "accepts" in changed and isinstance(fields["accepts"], list) and fields["accepts"]:
-            return self._accepted(event, node)
-        if "accepted_ballot" in changed or ("accepted_value" in changed and fields.get("accepted_ballot")):
-            value = brief(fields.get("accepted_value"))
-            accepts, ballot = f"{node.id} accepts `{value}`", fields["accepted_ballot"]
-            headline = (f"{accepts} under {named(ballot)}", accepts)
-            if is_below(ballot, old.get("promised")):
-                return say(headline, f"It accepts even though it has promised {named(old['promised'])}.")
-            if "accepted_ballot" not in changed:
-                said = say(headline, f"It had accepted `{brief(old.get('accepted_value'))}` under the same ballot.")
-                return turning(said, "accepts twice", value, major=True, why=True)
-            witness, reported = self.reports.get(named(ballot), (None, fields.get("accepted_value")))
-            asked = {} if event.message is None else self.reading.messages[event.message].fields
-            # A faulty acceptor may store something other than what was proposed.
-            if reported != fields.get("accepted_value") == asked.get("value"):
-                proposer = self.facts.sender(event) or node.id
-                said = say(headline, f"{proposer} proposed `{value}` even though {witness}'s promise reported "
-                                     f"`{brief(reported)}`.")
-            else:
-                said = say(headline, "It has no record of promising a higher ballot.")
-            return turning(said, "accepts", value, why=True)
-        if "promised" in changed:
-            return self._promises(event, node)
-        if "chosen" in changed and fields["chosen"] is not None:
-            return say(f"{node.id} learns that `{brief(fields['chosen'])}` is chosen", FINAL)
-        sender = self.facts.sender(event)
-        if "ballot" in changed and "promised" not in fields and fields["ballot"] is not None and sender:
-            return say(f"{node.id} promises {named(fields['ballot'])}", "It must now reject all lower ballots.")
-        if not changed and "promised" in fields and (told := self._refuses(event, node)):
-            return told
-        if "phase" in fields and event.message is not None and self.reading.messages[event.message].type == "Promise":
-            ballot = self.reading.messages[event.message].fields.get("ballot")
-            is_own = ballot == fields.get("ballot") or is_below(ballot, fields.get("ballot"))
-            why = "is a duplicate or has arrived too late" if is_own else f"is for {named(ballot)}"
-            return say(f"{node.id} receives a promise from {sender}",
-                       f"It ignores the promise, which {why}.", Kind.ARRIVAL)
-        return None
-
-    def _slot(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        slots, before = node.fields["slots"], old["slots"] if isinstance(old.get("slots"), dict) else {}
-        if not isinstance(slots, dict) or not all(isinstance(s, dict) and "chosen" in s for s in slots.values()):
-            return None
-        new = [number for number in slots if slots[number] != before.get(number)]
-        if not new:
-            return None
-        number = max(new, key=lambda n: bool(slots[n]["chosen"]))
-        slot, what = slots[number], payload(slots[number].get("value"))
-        if slot["chosen"]:
-            if node.role in LEADING:
-                return say(f"{node.id} marks slot {number} as chosen", f"Enough servers have accepted `{what}`.")
-            executed = node.state.get("executed")
-            in_order = not isinstance(executed, list) or executed == list(range(1, len(executed) + 1))
-            return say(f"{node.id} learns that slot {number} holds `{what}`",
-                       "So far, it has not executed any slot out of order." if in_order else
-                       "It has executed slots out of order.")
-        under = named(slot.get("ballot"))
-        if node.role in LEADING:
-            return say(f"{node.id} proposes `{what}` for slot {number}",
-                       f"It asks the others to accept it under {under}.")
-        return say(f"{node.id} accepts `{what}` for slot {number}", f"The proposal carries {under}.")
-
-    def _proposes(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        me, fields, phase = node.id, node.fields, node.fields["phase"]
-        under = named(fields.get("ballot"))
-        if phase == "prepare":
-            wish = fields.get("wish")
-            wants = f" Its own value is `{brief(wish)}`." if wish is not None else ""
-            if old.get("phase") in ("prepare", "accept"):
-                acceptors = [name for name in self.scene.servers if "promised" in self.scene.nodes[name].fields]
-                why = self.facts.unreached(me, acceptors)
-                said = say(f"{me} tries again with {under}", f"Its last ballot did not succeed, and {why}." if why else
-                           "It timed out before its previous ballot succeeded." if event.kind == "timer" else
-                           "It abandons its previous ballot without waiting for a timeout.")
-                return turning(said, "tries again", me, why=True, times=2)
-            said = say(f"{me} starts {under}", (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
-            # A minor turn would be shown as the reason for "No ballot has been accepted by a majority yet".
-            return turning(said, "starts ballot", me, major=True, why=True)
-        if phase == "accept":
-            value = fields.get("value")
-            reason = self._source_of_value(node, self._promises_held(event, old))
-            return say((f"{me} proposes `{brief(value)}` under {under}", f"{me} proposes `{brief(value)}`"), reason)
-        if phase == "chosen":
-            chosen = brief(fields.get("chosen"))
-            if event.message is not None and self.reading.messages[event.message].type == "Accepted":
-                return say(f"{me} marks `{chosen}` as chosen",
-                           "By its count, enough acceptors have accepted this value.")
-            return say(f"{me} learns that `{chosen}` is chosen", FINAL)
-        return None
-
-    def _promises_held(self, event: Event, old: dict[str, Any]) -> dict[str, list[Any]]:
-        """By acceptor, the ballot and value that it has reported, up to the promise that this event delivers."""
-        earlier = old.get("promises")
-        if event.message is None or not isinstance(earlier, dict):
-            return {}
-        last = self.reading.messages[event.message]
-        if last.type != "Promise" or not all(isinstance(pair, list) and len(pair) == 2 for pair in earlier.values()):
-            return {}
-        return earlier | {last.source: [last.fields.get("accepted_ballot"), last.fields.get("accepted_value")]}
-
-    def _source_of_value(self, proposer: NodeScene, promises: dict[str, list[Any]]) -> str:
-        value = proposer.fields.get("value")
-        if witness := _highest(promises):
-            if promises[witness][1] == value:
-                return f"An acceptor reported `{brief(value)}`, which may already have been chosen."
-            return f"It does so although {witness} reported `{brief(promises[witness][1])}` with the highest ballot."
-        if not promises:
-            return "It asks the acceptors to accept this value."
-        if value != proposer.fields.get("wish"):
-            return "No promise reported a value, and this is not its own value either."
-        if 2 * len(promises) <= sum("accepted_ballot" in self.scene.nodes[name].fields for name in self.nodes):
-            return f"It has only {counted(len(promises), 'promise')}, but proposes its own value."
-        return "It has enough promises and proposes its own value."
-
-    def _promised(self, event: Event, node: NodeScene) -> Said:
-        have, sender = len(node.fields["promises"]), self.facts.sender(event)
-        record = self.reading.messages[event.message].fields if event.message is not None else {}
-        reported = record.get("accepted_value")
-        reason = (
-            f"{sender} reports that it has accepted `{brief(reported)}` under {named(record['accepted_ballot'])}."
-            if record.get("accepted_ballot") is not None
-            else f"{sender} reports no accepted value."
-        )
-        headline = f"{node.id} has {counted(have, 'promise')} for {named(node.fields.get('ballot'))}"
-        if sender is None:
-            return say(headline, "It has started a new ballot and counts its own promise.")
-        if isinstance(record.get("accepted"), dict):
-            reason = f"{sender} reports {'values' if record['accepted'] else 'no value'} for the slots in question."
-        return say(headline, reason)
-
-    def _accepted(self, event: Event, node: NodeScene) -> Said:
-        have = len(node.fields["accepts"])
-        return say(
-            f"{node.id} learns that {self.facts.sender(event)} accepted `{brief(node.fields.get('value'))}`",
-            f"So far, it has counted {counted(have, 'acceptance')} for {named(node.fields.get('ballot'))}.",
-        )
-
-    def _promises(self, event: Event, node: NodeScene) -> Said:
-        reply = self._replies.get(event.id)
-        told = reply.fields if reply and reply.type == "Promise" else node.fields
-        if misreport := self._misreport(event, node):
-            reason = misreport
-        elif told.get("accepted_ballot") is None:
-            reason = "It must now reject all lower ballots. It has no accepted value to report."
-        else:
-            value, ballot = brief(told.get("accepted_value")), named(told["accepted_ballot"])
-            reason = (f"It reports `{value}`, which it accepted under {ballot}." if told is not node.fields
-                      else f"It has accepted `{value}` under {ballot}.")
-        return say(f"{node.id} promises {named(node.fields['promised'])}", reason)
-
-    def _misreport(self, event: Event, acceptor: NodeScene) -> str | None:
-        """Says how the promise with which an acceptor answers this event differs from what it has accepted."""
-        reply = self._replies.get(event.id)
-        if reply is None or reply.type != "Promise" or acceptor.fields.get("accepted_ballot") is None:
-            return None
-        (ballot, value), (told_ballot, told_value) = (
-            (fields.get("accepted_ballot"), fields.get("accepted_value")) for fields in (acceptor.fields, reply.fields))
-        if told_ballot is None:
-            return f"It has accepted `{brief(value)}`, but its promise reports no value."
-        if told_value != value:
-            return f"It has accepted `{brief(value)}`, but its promise reports `{brief(told_value)}`."
-        if told_ballot != ballot:
-            return f"It accepted `{brief(value)}` under {named(ballot)}, but reports {named(told_ballot)}."
-        return None
-
-    def _refuses(self, event: Event, node: NodeScene) -> Said | None:
-        if event.message is None or node.fields["promised"] is None:
-            return None
-        record = self.reading.messages[event.message]
-        ballot = record.fields.get("ballot")
-        if record.type not in ("Prepare", "Accept") or not is_below(ballot, node.fields["promised"]):
-            return None
-        does = "rejects" if event.id in self.facts.sent_in else "does not reply to"
-        if reply := self._replies.get(event.id):
-            does = f"sends `{reply.type}` for"
-        return say(f"{node.id} {does} {named(ballot)}",
-                   f"It has promised {named(node.fields['promised'])}, which is higher.")
-
-    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if said is None or event.node not in self.nodes:
-            return None
-        node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
-        if event.kind == "restart" and old.get("promised") is not None:
-            lost = [what for name, what in (("promised", "its promise"), ("accepted_value", "its accepted value"))
-                    if node.fields.get(name) != old.get(name)]
-            reason = (f"It has forgotten {listed(lost)}." if lost
-                      else f"It remembers promising {named(old['promised'])}.")
-            return turning(said.with_reason(reason), "fault", event.id, major=True, why=True)
-        if event.kind != "deliver":
-            return None
-        me, fields, got = node.id, node.fields, self.reading.messages[event.message or 0]
-        if fields.get("phase") == "accept" != old.get("phase"):
-            said = self._why_this_value(node, self._promises_held(event, old), said[0])
-            return turning(said, "proposes", me, fields.get("value"), major=True, why=True)
-        if fields.get("phase") == "chosen" != old.get("phase") and got.type == "Accepted":
-            said = self._why_chosen(node, sorted({*old.get("accepts", ()), got.source}), said[0])
-            return turning(said, "chosen", me, major=True, why=True)
-        if got.type in ("Prepare", "Accept") and is_below(got.fields.get("ballot"), old.get("promised")):
-            what = f"{got.source}'s `{brief(got.fields['value']) if 'value' in got.fields else got.type}`"
-            accepts = event.id in self._replies or not {"accepted_ballot", "promised"}.isdisjoint(changed_state(event))
-            does = f"accepts {what} despite its promise" if accepts else f"rejects {what}"
-            if not accepts and "value" in got.fields:
-                self.rejected[named(old["promised"])] = got
-            said = say(f"{me} {does}",
-                       f"It promised {named(old['promised'])}, which is higher than {named(got.fields['ballot'])}.")
-            return turning(said, "too late", does, major=True, why=True)
-        if got.type == "Prepare" and (misreport := self._misreport(event, node)):
-            said = say(f"{me} sends {got.source} a false report", misreport)
-            return turning(said, "misreports", me, major=True, why=True)
-        return None
-
-    def _why_this_value(self, proposer: NodeScene, promises: dict[str, list[Any]], headline: str) -> Said:
-        """Compares a proposal with what the promises have reported."""
-        if not promises:
-            return say(headline, "")
-        ballot = named(proposer.fields.get("ballot"))
-        if not (witness := _highest(promises)):
-            self.reports.pop(ballot, None)      # a faulty proposer may use a ballot twice
-            return say(headline, f"It has {'promises' if len(promises) > 1 else 'a promise'} from "
-                                 f"{listed(sorted(promises))}, and no value was reported.")
-        highest, value, wish = promises[witness][1], proposer.fields.get("value"), proposer.fields.get("wish")
-        self.reports[ballot] = witness, highest
-        values = [reported for accepted, reported in promises.values() if accepted is not None]
-        commonest = max(values, key=values.count)
-        rule = f"{witness} reported `{brief(highest)}` with the highest ballot."
-        if value != highest:
-            proposes = f"{proposer.id} proposes `{brief(value)}`"
-            headline = fit(HEADLINE, f"{proposes}, although {witness} reported `{brief(highest)}`", proposes)
-        if values.count(commonest) > values.count(highest):
-            return say(headline, (f"More promises report `{brief(commonest)}`, but {rule}", rule))
-        if value != highest:
-            should = f"It should adopt `{brief(highest)}`, since {witness}'s report has the highest ballot."
-            return say(headline, (should, rule))
-        return say(headline, rule if wish in (None, highest) else (f"It wanted `{brief(wish)}`, but {rule}", rule))
-
-    def _why_chosen(self, proposer: NodeScene, voters: list[str], headline: str) -> Said:
-        """Says who has accepted a proposer's value, and why a rival value has lost, if there was one."""
-        me, fields, who = proposer.id, proposer.fields, listed(voters)
-        acceptors = [name for name in self.nodes if "accepted_ballot" in self.scene.nodes[name].fields]
-        ballot, chosen = named(fields.get("ballot")), fields.get("chosen")
-        value = f"`{brief(chosen)}`"    # the reason names it, because a violation may replace the headline
-        if 2 * len(voters) <= len(acceptors):
-            return say(headline, f"{value} was accepted by {who}, which {me} counts as a quorum.")
-        headline = f"{me} learns that {value} is chosen"
-        majority = f"{value} was accepted by {who}, which form a majority."
-        witness, reported = self.reports.get(ballot, (None, None))
-        if witness and reported == chosen != fields.get("wish"):
-            return say((f"{me} wanted `{brief(fields.get('wish'))}`, but {value} is chosen", headline),
-                       (f"{witness}'s promise reported {value}, so {me} proposed {value} instead.", majority))
-        if (late := self.rejected.get(ballot)) and late.fields["value"] != chosen:
-            rival = f"{late.source}'s `{brief(late.fields['value'])}`"
-            return say(headline, (f"{late.target} rejected {rival} because it had already promised {ballot}.",
-                                  majority))
-        return say(headline, (majority, f"A majority has accepted {value}."))
-
-
 class Choices(Teller):
-    """Tells the situation of a single decree: what is chosen, or why nothing is."""
+    """Tells the situation: what is chosen, or why nothing is. Its subclasses fill in the record."""
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.accepted: dict[str, set[str]] = {}     # by ballot and value, all who have ever accepted them
-        self.chosen: list[Any] = []                 # the values that a majority has accepted under one ballot
-        self.proposers: list[str] = []
-        self.outbid: list[tuple[str, str]] = []     # whose message came too late, and for whose ballot
-        self.situation: str | None = None
-
-    def tell_event(self, event: Event) -> Said | None:
-        is_news = event.node in self.nodes and self._note(event, self.scene.nodes[event.node])
-        if event.kind in STATUS or event.kind in WORLD:
-            is_news, self.outbid = True, []
-        if is_news:
-            self.situation = self._outcome() or self._hindrance()
-        return self._mistaken(event) if is_news and "chosen" in changed_state(event) else None
-
-    def _mistaken(self, event: Event) -> Said | None:
-        """Tells of a node that has learned a value which is not chosen. `Ballots` tells a proposer's own count."""
-        value = self.scene.nodes[str(event.node)].fields.get("chosen")
-        has_counted = event.message is not None and self.reading.messages[event.message].type == "Accepted"
-        if value is None or value in self.chosen or has_counted or not self._acceptors():
-            return None
-        said = say(f"{event.node} treats `{brief(value)}` as chosen", "No majority has accepted it in any ballot.")
-        return turning(said, "mistaken", value, major=True, why=True)
+        self._record = BallotRecord(facts, nodes)
+        self._users = facts.wording.users_nodes
+        self._latest: dict[str, Round] = {}         # of each node that has ever sent `Prepare`
+        self._decided: dict[str, Any] = {}          # the value that each node treats as chosen
+        self._outbid: list[tuple[str, str]] = []    # whose message came too late, and for whose ballot
+        self._turn: Said | None = None
 
     def tell_situation(self) -> str | None:
-        return self.situation
+        situation = self._record.applies and (self._outcome() or self._hindrance())
+        return Attested(situation) if situation else None
 
-    def _acceptors(self) -> list[str]:
-        return [name for name in self.nodes if "accepted_ballot" in self.scene.nodes[name].fields]
-
-    def _note(self, event: Event, node: NodeScene) -> bool:
-        """Remembers what a step adds, and returns whether the situation may have changed."""
-        fields, changed = node.fields, changed_state(event)
-        is_news = "chosen" in changed
-        if ("accepted_ballot" in changed or "accepted_value" in changed) and fields.get("accepted_ballot") is not None:
-            is_news, value = True, fields.get("accepted_value")
-            voters = self.accepted.setdefault(repr((fields["accepted_ballot"], value)), set())
-            voters.add(node.id)
-            if 2 * len(voters) > len(self._acceptors()) and value not in self.chosen:
-                self.chosen.append(value)
-        if fields.get("phase") == "prepare" and node.id not in self.proposers:
-            is_news = True
-            self.proposers.append(node.id)
-        if event.kind == "deliver" and not is_news and isinstance(promised := fields.get("promised"), list):
-            got = self.reading.messages[event.message or 0]
-            if got.type in ("Prepare", "Accept") and is_below(got.fields.get("ballot"), promised):
-                rivals = got.source, str(promised[-1])
-                if rivals not in self.outbid:
-                    is_news = True
-                    self.outbid.append(rivals)
-        return is_news
+    def _is_unchosen(self, value: Any) -> bool:
+        """Return whether the record shows that no majority has accepted a value."""
+        record = self._record
+        return value not in record.chosen_values() and bool(record.acceptors()) and not record.secretive
 
     def _outcome(self) -> str | None:
-        if len(self.chosen) > 1:
-            return (f"One majority has accepted `{brief(self.chosen[0])}`, and another has accepted "
-                    f"`{brief(self.chosen[1])}`.")
-        learned = {name: self.scene.nodes[name].fields.get("chosen") for name in self.nodes}
-        for name, value in learned.items():
-            if value is not None and value not in self.chosen and self._acceptors():
-                return f"{name} treats `{brief(value)}` as chosen, although no majority has accepted it in any ballot."
-        if self.chosen and self.chosen[0] in learned.values():
-            return f"A majority has accepted `{brief(self.chosen[0])}`, the only value chosen."
-        return f"A majority has accepted `{brief(self.chosen[0])}`." if self.chosen else None
+        chosen = self._record.chosen_values()
+        if len(chosen) > 1:
+            return f"One majority has accepted `{brief(chosen[0])}`, and another has accepted `{brief(chosen[1])}`."
+        for name in self.nodes:
+            if name in self._decided and self._is_unchosen(self._decided[name]):
+                value = brief(self._decided[name])
+                return f"{name} treats `{value}` as chosen, although no majority has accepted it in any ballot."
+        if chosen and chosen[0] in self._decided.values() and not self._record.secretive:
+            return f"A majority has accepted `{brief(chosen[0])}`, the only value chosen."
+        return f"A majority has accepted `{brief(chosen[0])}`." if chosen else None
 
     def _hindrance(self) -> str | None:
-        scene, acceptors = self.scene, self._acceptors()
-        running = list(filter(scene.is_up, self.proposers))
-        if not acceptors or not running:
+        scene, acceptors = self.scene, self._record.acceptors()
+        running = list(filter(scene.is_up, self._latest))
+        if not acceptors or not running or self._record.secretive:
             return None
-        for first, second in self.outbid:
-            if first < second and (second, first) in self.outbid and first in running and second in running:
+        for first, second in self._outbid:
+            if first < second and (second, first) in self._outbid and first in running and second in running:
                 return f"{first} and {second} keep outbidding each other, so nothing is chosen."
         if all(2 * len({*scene.reach(name)} & {*acceptors}) <= len(acceptors) for name in running):
             return (f"{out_of_reach(scene, acceptors, running[0])}, so {running[0]} cannot reach a majority of the "
@@ -383,13 +68,369 @@ class Choices(Teller):
         return "No ballot has been accepted by a majority yet."
 
 
-def _highest(promises: dict[str, list[Any]]) -> str | None:
-    """The acceptor that has reported the highest ballot; None if none has reported any."""
-    highest = None
-    for name, (ballot, _) in promises.items():
-        if ballot is not None and (highest is None or is_below(promises[highest][0], ballot)):
-            highest = name
-    return highest
+class Acceptors(Choices):
+    """Tells how an acceptor answers, and compares that with its earlier answers."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._rejected: dict[str, MessageRecord] = {}   # by ballot: an Accept that a promise for it has kept out
+        self._asked: dict[tuple[str, str, str], Proposal] = {}      # by acceptor, proposer and ballot
+
+    def _held(self, me: str) -> tuple[Any, Proposal]:
+        """Return what an acceptor had promised and accepted. One of the course's goes by what it remembers."""
+        old = self.facts.before.get(me, {})
+        if me not in self._users and old.keys() >= {"promised", "accepted_ballot", "accepted_value"}:
+            return old["promised"], report_in(old)
+        return self._record.promised.get(me), self._record.accepted.get(me, Proposal())
+
+    def _higher(self, me: str, ballot: Any) -> tuple[str, Any] | None:
+        """Return a higher ballot that an acceptor has promised or else accepted, after the verb for that."""
+        promised, accepted = self._held(me)
+        if is_below(ballot, promised):
+            return "promised", promised
+        return ("accepted", accepted.ballot) if is_below(ballot, accepted.ballot) else None
+
+    def _acceptor_step(self, event: Event, got: MessageRecord) -> Said | None:
+        me, ballot = got.target, got.fields["ballot"]
+        replies = [reply for reply in self._record.sent(event, ANSWERS[got.type]) if reply.target == got.source]
+        if replies and all(reply.fields["ballot"] != ballot for reply in replies):
+            return attest(f"{me} sends `{replies[0].type}` for {named(replies[0].fields['ballot'])}",
+                          f"{got.source}'s `{got.type}` was for {named(ballot)}.")
+        if higher := self._higher(me, ballot):
+            shown = self.scene.nodes[me].fields.get("accepted_ballot")
+            stores = shown == ballot and "accepted_ballot" in changed_state(event)
+            return self._too_late(event, got, bool(replies) or stores, *higher)
+        if replies:
+            return self._promises(me, replies[0]) if got.type == "Prepare" else self._accepts(got)
+        is_repeated = got.type == "Prepare" and ballot == self._held(me)[0]
+        # One of the course's acceptors is silent here only if a crash interrupts its disk write.
+        if is_repeated or me not in self._users or me in self._record.secretive or self._record.sent(event):
+            return None
+        if self._record.is_answered_later(event, got) or me not in self._record.acceptors():
+            return None
+        return attest(f"{me} does not reply to {named(ballot)}", "It has not promised a higher ballot.")
+
+    def _too_late(self, event: Event, got: MessageRecord, is_answered: bool, verb: str, higher: Any) -> Said | None:
+        me, ballot, others = got.target, named(got.fields["ballot"]), self._record.sent(event)
+        if not is_answered and self._record.is_answered_later(event, got):
+            return None
+        what = f"{got.source}'s `{brief(got.fields.get('value', got.type))}`"
+        comparison = f"It {verb} {named(higher)}, which is higher than {ballot}."
+        if is_answered:
+            does = f"accepts {what} despite its promise" if verb == "promised" else f"accepts {what}"
+        elif others and me in self._users:      # the meaning of a student's own message is unknown
+            does = f"sends `{others[0].type}` for {ballot}"
+        else:
+            does = f"rejects {what}"
+            self._note_rejection(got, verb, higher)
+        self._turn = turning(attest(f"{me} {does}", comparison), "too late", does, major=True, why=True)
+        if is_answered and got.type == "Accept":
+            return attest(_accepting(got), f"It accepts even though it has {verb} {named(higher)}.")
+        does = f"sends `{others[0].type}` for" if others else "does not reply to"
+        return attest(f"{me} {does} {ballot}", f"It has {verb} {named(higher)}, which is higher.")
+
+    def _note_rejection(self, got: MessageRecord, verb: str, higher: Any) -> None:
+        if got.type == "Accept" and verb == "promised":
+            self._rejected[named(higher)] = got
+        if isinstance(higher, list) and higher and (got.source, str(higher[-1])) not in self._outbid:
+            self._outbid.append((got.source, str(higher[-1])))
+
+    def _promises(self, me: str, promise: MessageRecord) -> Said | None:
+        ballot, report = promise.fields["ballot"], report_in(promise.fields)
+        if reason := self._misreport(me, report):
+            said = attest(f"{me} sends {promise.target} a false report", reason)
+            self._turn = turning(said, "misreports", me, major=True, why=True)
+        elif ballot == self._held(me)[0]:
+            return None
+        elif report.ballot is None:
+            reason = "It must now reject all lower ballots."
+            if me not in self._record.secretive:
+                reason += " It has no accepted value to report."
+        elif self._record.has_voted(me, report):
+            reason = f"It reports `{brief(report.value)}`, which it accepted under {named(report.ballot)}."
+        else:
+            reason = f"It reports `{brief(report.value)}` with {named(report.ballot)}."
+        return attest(f"{me} promises {named(ballot)}", reason)
+
+    def _misreport(self, me: str, report: Proposal) -> str:
+        """Say how an acceptor's report differs from what it has accepted."""
+        accepted = self._held(me)[1]
+        is_later_vote = is_below(accepted.ballot, report.ballot) and self._record.has_voted(me, report)
+        if accepted.ballot is None or report == accepted or is_later_vote or me in self._record.secretive:
+            return ""
+        value = brief(accepted.value)
+        if report.ballot is None:
+            return f"It has accepted `{value}`, but its promise reports no value."
+        if report.value != accepted.value:
+            return f"It has accepted `{value}`, but its promise reports `{brief(report.value)}`."
+        return f"It accepted `{value}` under {named(accepted.ballot)}, but reports {named(report.ballot)}."
+
+    def _accepts(self, got: MessageRecord) -> Said | None:
+        me, proposal = got.target, Proposal(**got.fields)
+        earlier, value = self._held(me)[1], brief(proposal.value)
+        if earlier == proposal:
+            return None
+        if earlier.ballot == proposal.ballot:
+            said = attest(_accepting(got), f"It had accepted `{brief(earlier.value)}` under the same ballot.")
+            return turning(said, "accepts twice", value, major=True, why=True)
+        asking = self._record.round(got.source, proposal.ballot)
+        witness, stored = asking.basis, self.scene.nodes[me].fields.get("accepted_value")
+        if stored not in (None, proposal.value):
+            reason = f"But its `accepted_value` is `{brief(stored)}`."
+        elif witness and asking.reports[witness].value != proposal.value:
+            reported = brief(asking.reports[witness].value)
+            reason = f"{got.source} proposed `{value}` even though {witness}'s promise reported `{reported}`."
+        elif me in self._record.secretive:
+            reason = ""
+        elif me in self._users:
+            reason = "It has not promised a higher ballot."
+        else:
+            reason = "It has no record of promising a higher ballot."
+        return turning(attest(_accepting(got), reason), "accepts", value, why=True)
+
+    def _note_answers(self, event: Event, got: MessageRecord | None) -> None:
+        """Add an acceptor's replies to the record, once they have been compared with it."""
+        me, record = str(event.node), self._record
+        for promise in record.sent(event, "Promise"):
+            record.note_promise(me, promise.fields["ballot"])
+        if got and got.type == "Accept":
+            proposal = Proposal(**got.fields)
+            self._asked[me, got.source, repr(proposal.ballot)] = proposal
+            fields = self.scene.nodes[me].fields
+            if (fields.get("accepted_ballot"), fields.get("accepted_value")) == proposal:
+                record.note_vote(me, proposal)      # even if it tells nobody
+        for reply in record.sent(event, "Accepted"):
+            if asked := self._asked.get((me, reply.target, repr(reply.fields["ballot"]))):
+                record.accepted[me] = asked
+                record.note_vote(me, asked)
+
+    def _restarts(self, event: Event, said: Said) -> Said | None:
+        me = str(event.node)
+        old, now = self.facts.before.get(me, {}), self.scene.nodes[me].fields
+        promised = self._held(me)[0]
+        if promised is None or old.get("promised") != promised:
+            return None
+        lost = [what for name, what in (("promised", "its promise"), ("accepted_value", "its accepted value"))
+                if now.get(name) != old.get(name)]
+        reason = f"It has forgotten {listed(lost)}." if lost else f"It remembers promising {named(promised)}."
+        return turning(attest(said[0], reason), "fault", event.id, major=True, why=True)
+
+
+class Ballots(Acceptors):
+    """Follows each step, and tells those of proposers and learners. Of their attributes it reads `wish` and `chosen`."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._trying: set[str] = set()      # who has begun a ballot since its last start, and has not decided
+
+    def tell_event(self, event: Event) -> Said | None:
+        self._turn = None
+        if event.kind in STATUS or event.kind in WORLD:
+            self._outbid = []
+        if not self._record.applies or event.node not in self.nodes:
+            return None
+        me, got = event.node, self.facts.got(event)
+        if event.kind == "restart":
+            self._trying.discard(me)
+            self._decided.pop(me, None)
+            if me not in self._users:       # a student may keep the promises on disk
+                self._record.forget(me)
+        elif event.kind not in (*STEPS, "start"):
+            return None
+        told = self._acceptor_step(event, got) if got and got.type in ANSWERS else None
+        self._note_answers(event, got)
+        heard = self._hears(event, got) if got and got.type in ANSWERS.values() else None
+        starts, proposes = self._starts(event), self._proposes(event)
+        told = self._decides(event, got) or proposes or starts or heard or told
+        return told if event.kind in STEPS else None
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said and event.kind == "restart" and event.node in self.nodes:
+            return self._restarts(event, said)
+        return self._turn if event.kind in STEPS else None
+
+    def _starts(self, event: Event) -> Said | None:
+        me, prepares = str(event.node), self._record.sent(event, "Prepare")
+        if not prepares:
+            return None
+        previous = self._latest.get(me) if me in self._trying else None
+        begun = self._latest[me] = self._record.round(me, prepares[0].fields["ballot"])
+        self._trying.add(me)
+        self._record.note_own_answers(me, prepares[0])
+        if begun is previous:
+            return None
+        begun.wish = self.scene.nodes[me].fields.get("wish")
+        if previous:
+            said = attest(f"{me} tries again with {named(begun.ballot)}", self._why_again(event, previous))
+            return turning(said, "tries again", me, why=True, times=2)
+        wants = "" if begun.wish is None else f" Its own value is `{brief(begun.wish)}`."
+        said = attest(f"{me} starts {named(begun.ballot)}",
+                      (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
+        # A minor turn would be shown as the reason for "No ballot has been accepted by a majority yet".
+        return turning(said, "starts ballot", me, major=True, why=True)
+
+    def _why_again(self, event: Event, previous: Round) -> str:
+        me = str(event.node)
+        if any(proposal.ballot == previous.ballot for proposal in self._record.chosen) and me in self._users:
+            return "A majority has already accepted its previous ballot."
+        if event.kind != "timer" and me in self._users:
+            return f"It has just received a message from {self.facts.sender(event)}."
+        if why := self.facts.unreached(me, self._record.acceptors()):
+            return f"Its last ballot did not succeed, and {why}."
+        if event.kind == "timer":
+            return "It timed out before its previous ballot succeeded."
+        return "It abandons its previous ballot without waiting for a timeout."
+
+    def _hears(self, event: Event, got: MessageRecord) -> Said | None:
+        """Add a `Promise` or an `Accepted` to its round, and tell it in case the proposer does nothing else."""
+        me, held = got.target, self._record.round(got.target, got.fields["ballot"])
+        is_open = me in self._trying and held is self._latest[me] and me not in self._record.secretive
+        if got.type == "Accepted":
+            is_new = got.source not in held.voters
+            held.voters.add(got.source)
+            if not (is_open and is_new and len(held.values) == 1):
+                return None
+            verb = "received" if me in self._users and me not in held.voters else "counted"
+            return attest(f"{me} learns that {got.source} accepted `{brief(held.values[0])}`",
+                          f"So far, it has {verb} {counted(len(held.voters), 'acceptance')} for {named(held.ballot)}.")
+        if held.values or got.source in held.reports:
+            return self._spare_promise(event, got, is_late=True)
+        report = held.reports[got.source] = report_in(got.fields)
+        if not is_open:
+            is_outdated = me in self._latest and is_below(held.ballot, self._latest[me].ballot)
+            return self._spare_promise(event, got, is_outdated or me in self._decided)
+        reason = f"{got.source} reports no accepted value."
+        if report.ballot is not None:
+            reason = f"{got.source} reports that it has accepted `{brief(report.value)}` under {named(report.ballot)}."
+        return attest(f"{me} has {counted(len(held.reports), 'promise')} for {named(held.ballot)}", reason)
+
+    def _spare_promise(self, event: Event, got: MessageRecord, is_late: bool) -> Said:
+        headline = f"{got.target} receives a promise from {got.source}"
+        what = "is a duplicate or has arrived too late" if is_late else f"is for {named(got.fields['ballot'])}"
+        if got.target in self._users or got.target in self._record.secretive or changed_state(event):
+            return attest(headline, f"The promise {what}.", Kind.ARRIVAL)
+        return say(headline, f"It ignores the promise, which {what}.", Kind.ARRIVAL)
+
+    def _proposes(self, event: Event) -> Said | None:
+        me, told = str(event.node), None
+        for accept in self._record.sent(event, "Accept"):
+            held, value = self._record.round(me, accept.fields["ballot"]), accept.fields["value"]
+            if value in held.values:
+                continue
+            held.values.append(value)
+            self._record.note_own_answers(me, accept)
+            proposes = f"{me} proposes `{brief(value)}`"
+            headline = (f"{proposes} under {named(held.ballot)}", proposes)
+            if held.values[1:]:
+                told = turn = attest(headline, f"It has also proposed `{brief(held.values[0])}` under this ballot.")
+            elif me in self._record.secretive or (me in self._users and event.id in self._record.blurred):
+                told = turn = attest(headline, "")
+            else:
+                held.basis = held.witness()
+                told = attest(headline, self._source_of_value(held, value))
+                turn = _why_this_value(me, held, told) if held.reports else told
+            self._turn = turning(turn, "proposes", me, value, major=True, why=True)
+        return told
+
+    def _source_of_value(self, held: Round, value: Any) -> str:
+        if held.basis:
+            reported = held.reports[held.basis].value
+            if reported == value:
+                return f"An acceptor reported `{brief(value)}`, which may already have been chosen."
+            return f"It does so although {held.basis} reported `{brief(reported)}` with the highest ballot."
+        if not held.reports:
+            return "It has no promise for this ballot."
+        if held.wish not in (None, value):
+            return "No promise reported a value, and this is not its own value either."
+        what = "a value" if held.wish is None else "its own value"
+        if not self._record.is_majority(len(held.reports)):
+            return f"It has only {counted(len(held.reports), 'promise')}, but proposes {what}."
+        return f"It has enough promises and proposes {what}."
+
+    def _decision(self, event: Event) -> Any:
+        """Return the value that a step shows or announces as chosen, if any."""
+        shown = self.scene.nodes[str(event.node)].fields.get("chosen")
+        if shown is not None and not isinstance(shown, bool) and "chosen" in changed_state(event):
+            return shown
+        for record in self._record.sent(event, "Chosen", "ClientReply"):
+            if record.type == "Chosen":
+                return record.fields["value"]
+            if record.fields.get("ok") and self._record.is_proposed(record.fields.get("result")):
+                return record.fields.get("result")
+        return None
+
+    def _decides(self, event: Event, got: MessageRecord | None) -> Said | None:
+        me, value = str(event.node), self._decision(event)
+        if value is None or value == self._decided.get(me):
+            return None
+        self._decided[me] = value
+        self._trying.discard(me)
+        self._turn = None
+        marks = f"{me} marks `{brief(value)}` as chosen"
+        held = self._record.round(me, got.fields["ballot"]) if got and got.type == "Accepted" else None
+        if held and held.values == [value] and me not in self._record.secretive:
+            self._turn = turning(self._why_chosen(me, held, marks), "chosen", me, major=True, why=True)
+            if me in self._users:
+                return attest(marks, _accepted_by(held))
+            return say(marks, "By its count, enough acceptors have accepted this value.")
+        if self._is_unchosen(value):
+            said = attest(f"{me} treats `{brief(value)}` as chosen", "No majority has accepted it in any ballot.")
+            return turning(said, "mistaken", value, major=True, why=True)
+        if value in self._record.chosen_values():
+            return attest(f"{me} learns that `{brief(value)}` is chosen", FINAL)
+        return attest(marks, "")
+
+    def _why_chosen(self, me: str, held: Round, marks: str) -> Said:
+        """Say who has accepted a proposer's value, and why a rival value has lost, if there was one."""
+        chosen, who = held.values[0], listed(sorted(held.voters))
+        value = f"`{brief(chosen)}`"    # the reason names it, because a violation may replace the headline
+        if not self._record.is_majority(len(held.voters)):
+            if me in self._users:
+                return attest(marks, f"It has `Accepted` for {value} only from {who}, which is no majority.")
+            return say(marks, f"{value} was accepted by {who}, which {me} counts as a quorum.")
+        if Proposal(held.ballot, chosen) not in self._record.chosen:    # an acceptor has replied unasked
+            return attest(marks, _accepted_by(held))
+        headline = f"{me} learns that {value} is chosen"
+        majority = (f"{value} was accepted by {who}, which form a majority.", f"A majority has accepted {value}.")
+        if held.basis and held.reports[held.basis].value == chosen and held.wish not in (None, chosen):
+            return attest((f"{me} wanted `{brief(held.wish)}`, but {value} is chosen", headline),
+                          (f"{held.basis}'s promise reported {value}, so {me} proposed {value} instead.", *majority))
+        late = self._rejected.get(named(held.ballot))
+        if late and late.fields["value"] != chosen:
+            rival = f"{late.source}'s `{brief(late.fields['value'])}`"
+            rejection = f"{late.target} rejected {rival} because it had already promised {named(held.ballot)}."
+            return attest(headline, (rejection, *majority))
+        return attest(headline, majority)
+
+
+def _accepting(accept: MessageRecord) -> tuple[str, str]:
+    accepts = f"{accept.target} accepts `{brief(accept.fields['value'])}`"
+    return f"{accepts} under {named(accept.fields['ballot'])}", accepts
+
+
+def _accepted_by(held: Round) -> tuple[str, str]:
+    return (f"{listed(sorted(held.voters))} {'have' if len(held.voters) > 1 else 'has'} confirmed {named(held.ballot)}.",
+            f"It has {counted(len(held.voters), 'acceptance')} for {named(held.ballot)}.")
+
+
+def _why_this_value(me: str, held: Round, caption: Said) -> Said:
+    """Compare a proposal with what the promises have reported."""
+    if not held.basis:
+        promises = "promises" if len(held.reports) > 1 else "a promise"
+        return attest(caption[0], f"It has {promises} from {listed(sorted(held.reports))}, and no value was reported.")
+    highest, value = held.reports[held.basis].value, held.values[0]
+    values = [report.value for report in held.reports.values() if report.ballot is not None]
+    commonest = max(values, key=values.count)
+    rule = f"{held.basis} reported `{brief(highest)}` with the highest ballot."
+    headlines: tuple[str, ...] = (caption[0],)
+    reason = rule if held.wish in (None, highest) else f"It wanted `{brief(held.wish)}`, but {rule}"
+    if value != highest:
+        proposes = f"{me} proposes `{brief(value)}`"
+        headlines = (f"{proposes}, although {held.basis} reported `{brief(highest)}`", proposes)
+        reason = f"It should adopt `{brief(highest)}`, since {held.basis}'s report has the highest ballot."
+    if values.count(commonest) > values.count(highest):
+        reason = f"More promises report `{brief(commonest)}`, but {rule}"
+    return attest(headlines, (reason, rule))
 
 
 def named(ballot: Any) -> str:

@@ -9,7 +9,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import STATUS, NodeScene
-from ..words import Kind, Said, counted, say, shorten, unaware
+from ..words import Kind, Said, attest, counted, say, shorten, unaware
 from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, pairs_in, positions_of, stored_of
 from .teller import Facts, turning
 
@@ -63,16 +63,19 @@ class Lookups(Rings):
         command = self._command_in(event)
         if not command or "copies" not in node.fields:
             return None
-        targets = [m.target for m in self.facts.sent_in.get(event.id, ()) if m.target in self.scene.servers]
+        names = (command, command.partition("=")[0])
+        targets = [record.target for record in self.facts.sent_in.get(event.id, ())
+                   if record.target in self.scene.servers and any(value in names for value in record.fields.values())]
         if not targets:
             return None
         silence = self.facts.unanswered(node.id, targets)
         whom = listed(["itself" if target == node.id else target for target in targets])
         what = f"`{shorten(command, 16)}`"
         does = f"handles {what} itself" if targets == [node.id] else f"forwards {what} to {whom}"
-        said = say((f"{node.id} {does}", f"{node.id} forwards the request"),
-                   unaware(node.id, silence) if silence
-                   else "The key's hash tells it where the key belongs.")
+        reason = unaware(node.id, silence) if silence else "The key's hash tells it where the key belongs."
+        if self.facts.is_users(node.id):
+            reason = f"But {silence}." if silence else "A key's hash determines where the key belongs."
+        said = attest((f"{node.id} {does}", f"{node.id} forwards the request"), reason)
         return turning(said, "passes on", bool(silence), major=bool(silence), why=True, times=1)
 
     def _lookup(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -294,15 +297,15 @@ class Lookups(Rings):
         if "=" in command:
             if str(result) != command.partition("=")[2]:
                 return None
-            return say(f"{event.node}'s write `{shown}` is acknowledged", "The operation is complete.", named)
+            return attest(f"{event.node}'s write `{shown}` is acknowledged", "The operation is complete.", named)
         key = self.keys_of_commands.get(command)
         if command.startswith("#") and key is not None and isinstance(result, str):
             server = self.facts.sender(self.reading.events[event.cause or 0])
             doubt = self._doubt(server or result, result, key)
             return say(f"{event.node} receives the result `{result}`", doubt, Kind.RESULT) if doubt else None
         if result is not None:
-            return say(f"{event.node} reads the value `{shorten(str(result), 12)}` for `{shown}`",
-                       "The operation is complete.", named)
+            return attest(f"{event.node} reads the value `{shorten(str(result), 12)}` for `{shown}`",
+                          "The operation is complete.", named)
         holders = [name for name in self._members() if command in stored_of(self.scene.nodes[name].fields)]
         why = "The read has ended without finding a value."
         if holders:
@@ -311,5 +314,5 @@ class Lookups(Rings):
             why = f"It hashes to {key}. {near[0]} holds key {key}, but the read has found no value."
         elif key is not None:
             why = f"It hashes to {key}. {why}"
-        said = say(f"{event.node} finds no value for `{shorten(command, 16)}`", why)
+        said = attest(f"{event.node} finds no value for `{shorten(command, 16)}`", why)
         return turning(said, "no value", command, major=True, why=bool(holders))

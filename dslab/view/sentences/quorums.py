@@ -9,9 +9,10 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
-from ..words import Said, counted, fit, number_word, plain_value, say, shorten, without_none
+from ..words import Attested, Said, attest, counted, fit, number_word, plain_value, say, shorten, without_none
+from .quorum_records import QuorumRecords, operation_in
 from .replicas import ROOM, is_below, separation, table_in, values_at
-from .teller import Facts, Teller, turning
+from .teller import STEPS, Facts, Teller, turning
 
 MOST_FOLLOWED = 6       # writes; after more, the situation no longer follows single values
 LATE_US = 100_000       # a write that has travelled so long is late
@@ -40,8 +41,17 @@ class Quorums(Teller):
         self.situation: str | None = None
         self.is_outdated = True                         # the situation, which takes long to work out
         self.last_tally = -1                            # the last event that only counted an answer to an operation
+        self._users = facts.wording.users_nodes
+        self._records = QuorumRecords(facts)
+        self._told: dict[tuple[str, str], dict[str, Any]] = {}  # a user's operation as it was last told
+        self._has_stored = False                        # some replica has shown a value
+
+    def tell_event(self, event: Event) -> None:
+        if event.kind in STEPS and event.node in self._users:
+            self.is_outdated |= self._records.follow(event)
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+        self._has_stored |= "versions" in changed or "siblings" in changed
         for name in ("reads", "writes"):
             if name in changed and (told := self._request(event, node, old, name)):
                 return told
@@ -60,8 +70,9 @@ class Quorums(Teller):
         version, value = _pair(table_in(node.fields.get("versions")).get(key))
         if not isinstance(version, list) or not isinstance(offered, list) or not is_below(offered, version):
             return None
-        return say(f"{node.id} ignores the write `{_short(key)}={_short(got.fields.get('value'))}`",
-                   f"It keeps {_held(value)}, whose version is higher.")
+        write = f"the write `{_short(key)}={_short(got.fields.get('value'))}`"
+        does = "receives" if node.id in self._users else "ignores"
+        return attest(f"{node.id} {does} {write}", f"It keeps {_held(value)}, whose version is higher.")
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind in ("deliver", "timer"):
@@ -75,15 +86,16 @@ class Quorums(Teller):
         if event.kind == "restart" and event.node in self.nodes:
             had, has = self.facts.before.get(event.node, {}), self.scene.nodes[event.node].fields
             if any(had.get(name) and not has.get(name) for name in ("versions", "siblings")):
-                return turning(say(f"{event.node} restarts without its stored values", ""), "forgets", major=True)
+                return turning(attest(f"{event.node} restarts without its stored values", ""), "forgets", major=True)
         if event.kind == "deliver" and event.node in self.scene.clients and "unknown" in changed_state(event):
             command = self.scene.nodes[event.node].state["unknown"][-1]
+            reason = "Too few replicas replied, but any that stored the value will keep it."
             said = say(f"{event.node} learns that request `{_short(command)}` failed",
-                       "Too few replicas replied, but any that stored the value will keep it.")
+                       "" if self.facts.sender(event) in self._users else reason)
             return turning(said, "hears of failure", command, why="=" in command, times=2)
         if event.kind == "complete" and (reason := self._why_result(event)):
-            said = say((f"{event.node} gets `{_short(event.detail['result'])}`", f"{event.node} gets a result"), reason)
-            return turning(said, "gets result", event.id, major=True, why=True)
+            headlines = f"{event.node} gets `{_short(event.detail['result'])}`", f"{event.node} gets a result"
+            return turning(attest(headlines, reason), "gets result", event.id, major=True, why=True)
         return self.retold.pop(event.id, None)
 
     def _why_result(self, event: Event) -> str:
@@ -96,7 +108,8 @@ class Quorums(Teller):
 
     def tell_situation(self) -> str | None:
         if self.is_outdated:
-            self.situation, self.is_outdated = self._situation(), False
+            situation, self.is_outdated = self._situation(), False
+            self.situation = Attested(situation) if situation else None
         return self.situation
 
     def _situation(self) -> str | None:
@@ -119,13 +132,13 @@ class Quorums(Teller):
                 return "Several writes are in progress at the same time."
             key, value = str(writes[0].get("key")), writes[0].get("value")
             holders = [name for name in running if (writes[0].get("version"), value) in self._copies(name, key)]
-            is_alone = self.is_disturbed and len(holders) == 1 and running == self.nodes
+            is_alone = self.is_disturbed and len(holders) == 1 and running == self.nodes and self._shows_values()
             only = f": only {holders[0]} has it" if is_alone else ""
             return f"The write of `{_short(key)}={_short(value)}` is not complete{only}."
         key, replicas = str(self.latest["writes"].get("key")), _names(self.latest["writes"].get("asked"))
         values = {name: " + ".join(sorted(f"`{_short(value)}`" for _, value in self._copies(name, key))) or "missing"
                   for name in running if name in replicas}
-        if not values:
+        if not values or not self._shows_values():
             return None
         if self.has_failed:
             why = "A write was reported as failed."
@@ -135,8 +148,15 @@ class Quorums(Teller):
         return fit(ROOM, f"{text} {why}".strip(), text)
 
     def _going(self, servers: list[str], field: str) -> list[tuple[str, dict[str, Any]]]:
-        return [(name, call) for name in servers for call in _records(self.scene.nodes[name].fields.get(field)).values()
-                if call.get("state") == "going"]
+        calls = [(me, self._records.checked(me, field, name, call)) for me in servers
+                 for name, call in _records(self.scene.nodes[me].fields.get(field)).items()
+                 if call.get("state") == "going"]
+        return [(me, call) for me, call in calls if call]
+
+    def _shows_values(self) -> bool:
+        """Whether a value that the replicas do not show is missing. A student's may keep its values elsewhere."""
+        shown = self.scene.nodes[self.nodes[0]].fields
+        return self._has_stored or (not self._users and ("versions" in shown or "siblings" in shown))
 
     def _sizes(self) -> str:
         """Says whether every read quorum of a key's replicas meets every write quorum."""
@@ -172,7 +192,12 @@ class Quorums(Teller):
         now, before = _records(node.fields.get(name)), _records(old.get(name))
         if not (new := _changed(now, before)):
             return None
-        call, was = now[new[-1]], before.get(new[-1], {})
+        call, was = self._records.checked(node.id, name, new[-1], now[new[-1]]), before.get(new[-1], {})
+        if call is None:
+            return None
+        if node.id in self._users:
+            was = was and was | {part: self._told.get((node.id, new[-1]), was)[part] for part in ("acks", "repairs")}
+            self._told[node.id, new[-1]] = call
         if not was:
             self.latest[name] = call
         elif len(new) == 1 and changed_state(event) == [name] and TALLIES.issuperset(_changed(call, was)):
@@ -195,12 +220,16 @@ class Quorums(Teller):
         if was and added:
             said = say(f"{node.id} also asks {listed(added)}", "Too few replicas replied in time.")
             return turning(said, "asks others", why=True, times=1)
-        if event.kind == "timer":
-            why = self.facts.unanswered(node.id, _names(call.get("asked")))
-            self._note_session(event, call)
-            return say(f"{node.id} resends its request for `{_short(call.get('key'))}`",
-                       f"Some replicas have not replied yet{f', and {why}' if why else ''}.")
-        return None
+        return self._resends(event, new[-1], call) if event.kind == "timer" else None
+
+    def _resends(self, event: Event, name: str, call: dict[str, Any]) -> Said | None:
+        me, sent = str(event.node), self.facts.sent_by(event)
+        if me in self._users and all(operation_in(record.fields) != name for record in sent):
+            return None
+        why = self.facts.unanswered(me, _names(call.get("asked")))
+        self._note_session(event, call)
+        return attest(f"{me} resends its request for `{_short(call.get('key'))}`",
+                      f"Some replicas have not replied yet{f', and {why}' if why else ''}.")
 
     def _note_end(self, name: str, key: str, call: dict[str, Any]) -> None:
         """Remembers a finished write's quorum, or the conflict behind a finished read's result."""
@@ -216,6 +245,8 @@ class Quorums(Teller):
 
     def _note_session(self, event: Event, call: dict[str, Any]) -> None:
         """Explains a read that waits because its client has `seen` more than any answer has."""
+        if event.node in self._users:
+            return
         client, answers = self.scene.nodes.get(str(call.get("client"))), _answers(call).values()
         seen = table_in(client.state.get("seen")).get(str(call.get("key"))) if client else None
         if answers and call.get("version") is None and all(_is_newer(seen, version) for version, _ in answers):
@@ -235,8 +266,8 @@ class Quorums(Teller):
             return
         if first := self.versions.get(name):
             now = "keeps it" if first == version else f"gets {version_words(version)}"
-            said = say(f"A retry makes {event.node} write `{_short(call.get('value'))}` again",
-                       f"The original request had version {version_words(first)}; the retry {now}.")
+            said = attest(f"A retry makes {event.node} write `{_short(call.get('value'))}` again",
+                          f"The original request had version {version_words(first)}; the retry {now}.")
             self.retold[event.id] = turning(said, "writes twice", major=True, why=True)
         self.versions[name] = version
 
@@ -256,15 +287,16 @@ class Quorums(Teller):
         quorum = [] if has_session else self.quorums.get((str(call.get("key")), repr(version)), [])
         shared = [name for name in answers if name in quorum and name not in older]
         ignored = [name for name in answers if _is_newer(answers[name][0], version)]
-        if ignored and not was.get("repairs"):      # answers that came during a write-back were too late
+        if ignored and was.get("version") is None:      # answers that came after its choice were too late
             theirs, held = answers[ignored[0]]
             how = "concurrent" if _is_newer(version, theirs) else "newer"
             reason = f"It ignores {_held(held)}, which {ignored[0]} reported with a {how} version."
         elif newer := self._newer_copy(call, [name for name in _names(call.get("asked")) if name not in answers]):
             reason = self._why_missed(event, call, *newer)
         elif was.get("repairs"):
-            said = say(said[0], f"After the write-back, {listed(_names(call.get('acks')))} have confirmed the value.")
-            return turning(said, "has written back", why=len(_names(call.get("acks"))) > 1)
+            acks = _names(call.get("acks"))
+            reason = f"After the write-back, {listed(acks)} have confirmed the value." if acks[1:] else ""
+            return turning(attest(said[0], reason), "has written back", why=bool(reason))
         elif _are_siblings(call.get("value")):
             return turning(said, "reads siblings", value, why=True, times=2)
         elif older:
@@ -274,12 +306,14 @@ class Quorums(Teller):
         elif quorum and {*quorum}.isdisjoint(answers):
             reason = f"The write quorum was {listed(quorum)}, but the write also reached {listed([*answers])} in time."
         else:
-            return turning(say(headlines, ""), "reads", event.node, value, times=2)
-        return turning(say(headlines, (reason, said[1])), "chooses", value, major=True, why=True, times=2)
+            return turning(attest(headlines, ""), "reads", event.node, value, times=2)
+        return turning(attest(headlines, (reason, said[1])), "chooses", value, major=True, why=True, times=2)
 
     def _why_missed(self, event: Event, call: dict[str, Any], holder: str, version: Any, value: str) -> str:
         returned, misses = self.returned.get(str(call.get("key")), {}), f"It does not see {value} at {holder}"
         if isinstance(version, list) and not _is_newer(returned.get("version"), call.get("version")):
+            if self._records.has_strayed or "writes" not in self.latest:
+                return f"{misses}."
             return f"{misses}. That is allowed: the write is not complete."
         if returned.get("version") == version and any(v == version for v, _ in _answers(returned).values()):
             return f"{misses}, which an earlier read already returned."
@@ -298,14 +332,14 @@ class Quorums(Teller):
             holder, version, value = newer
             is_tie = _pair(version)[0] == _pair(own)[0]
             why = ": the counters tie, so the server name decides" if is_tie else ", whose version is higher"
-            said = said.with_reason(f"But {holder} keeps {value}{why}.")
+            said = attest(said[0], f"But {holder} keeps {value}{why}.")
             return turning(said, "lost write", major=True, why=True)
         if stand_ins := [name for name in acks if name not in asked]:
             said = say(f"The write quorum includes {listed(stand_ins)}",
                        f"Stand-ins count too, although the key's replicas are {listed(asked)}.")
         elif acks:
-            said = say(said[0],
-                       f"It waited for {number_word(len(acks))} of {counted(len(asked), 'replica')}: {listed(acks)}.")
+            said = attest(said[0],
+                          f"It waited for {number_word(len(acks))} of {counted(len(asked), 'replica')}: {listed(acks)}.")
         return turning(said, "completes", call.get("value"), major=bool(stand_ins) or len(acks) == 1, why=True, times=2)
 
     def _read(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:
@@ -315,43 +349,50 @@ class Quorums(Teller):
         if call.get("state") != was.get("state") and call.get("state") == "done":
             takes = (f"After {counted(len(answers), 'reply', 'replies')}, it picks version "
                      f"{version_words(call.get('version'))}")
-            if was.get("repairs"):
-                takes = f"It chose version {version_words(call.get('version'))} earlier and has written it back"
+            if was.get("version") is not None:
+                written = " and has written it back" if was.get("repairs") else ""
+                takes = f"It chose version {version_words(call.get('version'))} earlier{written}"
             others = [name for name in repairs if name != me]
             reason = (f"{takes} and sends it to {listed(others)}.", f"{takes}.") if others else f"{takes}."
             if call.get("value") in (None, []):
-                return say(f"{me} finds nothing for {key}", f"It has heard from {counted(len(answers), 'replica')}.")
+                return attest(f"{me} finds nothing for {key}", f"It has heard from {counted(len(answers), 'replica')}.")
             if _are_siblings(call["value"]) and not _has_stale(call["value"]):
                 reason = "The writes were concurrent, so the client has to merge their values."
-            return say((f"{me} reads {value} for {key}", f"{me} has read {key}"), reason)
+            return attest((f"{me} reads {value} for {key}", f"{me} has read {key}"), reason)
         if call.get("state") != was.get("state") and call.get("state") == "failed":
             said = say(f"{me} gives up reading {key}", _have(answers, call, "replied"))
             return turning(said, "gives up", key, major=True, why=True, times=2)
         if repairs and call.get("state") == "going":
-            has, quorum = len(_names(call.get("acks"))), self.latest.get("writes", {}).get("need")
-            reason = "It holds back its reply until enough replicas have confirmed this value."
-            if isinstance(quorum, int) and 0 < has < quorum:
-                need = number_word(quorum)
-                reason = f"Before it replies, it needs {need} confirmations. It starts with {number_word(has)}."
-            said = say(f"{me} finds {value} for {call.get('client')} and writes it back", reason)
+            said = attest(f"{me} finds {value} for {call.get('client')} and writes it back", self._why_held(me, call))
             self.retold[event.id] = turning(said, "writes back", value, major=True, why=True, times=1)
         if why := self.facts.unreached(me, repairs):
-            return say(f"{me} tries to repair {listed(repairs)}", f"It sends {value}, but {why}.")
+            return attest(f"{me} tries to repair {listed(repairs)}", f"It sends {value}, but {why}.")
         if repairs:
-            return say(f"{me} repairs {listed(repairs)}",
-                       f"It sends {value} to replicas that may lack that version.")
+            whom = " for this read" if me in self._users else " to replicas that may lack that version"
+            return attest(f"{me} repairs {listed(repairs)}", f"It sends {value}{whom}.")
         if not was:
-            return say(f"{me} asks {counted(len(_names(call.get('asked'))), 'replica')} for {key}", _waits(need))
+            reason = _quorum_size("read", need) if me in self._users else _waits(need)
+            return attest(f"{me} asks {counted(len(_names(call.get('asked'))), 'replica')} for {key}", reason)
         heard = [name for name in answers if name not in table_in(was.get("answers"))]
         if heard:
             version, held = _pair(answers[heard[-1]])
             headline, have = f"{heard[-1]} replies to {me}", _have(answers, call, "replied")
-            return say((f"{headline} with {'no value' if held in (None, []) else _held(held)}", headline),
-                       (f"{_its(version)} {have}", f"{_its(version)} {have.replace(' replicas', '')}", have))
-        if call.get("acks") != was.get("acks"):
-            replica = self.facts.sender(event) or "A replica"
-            return say(f"{replica} acknowledges what {me} sent it", f"That was {value} for {key}.")
+            return attest((f"{headline} with {'no value' if held in (None, []) else _held(held)}", headline),
+                          (f"{_its(version)} {have}", f"{_its(version)} {have.replace(' replicas', '')}", have))
+        replica = self.facts.sender(event)
+        if replica in _names(call.get("acks")) and replica not in _names(was.get("acks")):
+            return attest(f"{replica} acknowledges what {me} sent it", f"That was {value} for {key}.")
         return None
+
+    def _why_held(self, me: str, call: dict[str, Any]) -> str:
+        """Says what a read that writes back is waiting for. Of a student's, only the size of a quorum is known."""
+        has, quorum = len(_names(call.get("acks"))), self.latest.get("writes", {}).get("need")
+        if me in self._users:
+            return f"It has not replied to {call.get('client')} yet. {_quorum_size('write', quorum)}".strip()
+        if isinstance(quorum, int) and 0 < has < quorum:
+            need = number_word(quorum)
+            return f"Before it replies, it needs {need} confirmations. It starts with {number_word(has)}."
+        return "It holds back its reply until enough replicas have confirmed this value."
 
     def _write(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:
         key, value, need = _short(call.get("key")), _short(call.get("value")), call.get("need")
@@ -363,34 +404,37 @@ class Quorums(Teller):
             if stand_ins := [name for name in acks if asked and name not in asked]:
                 have = f"It counts {listed(stand_ins)} in place of a replica."
             still = f" {me} does not wait for {listed(rest)}." if rest else ""
-            return say(f"{me} completes the write {what}", (have + still, have))
+            return attest(f"{me} completes the write {what}", (have + still, have))
         if call.get("state") != was.get("state") and call.get("state") == "failed":
             said = say(f"{me} gives up writing {what}", f"{_have(acks, call, 'it')} Nothing is undone.")
             reason = said[1] if call.get("version") else _have(_answers(call), call, "replied")
             self.retold[event.id] = turning(said.with_reason(reason), "gives up", what, major=True, why=True, times=2)
             return said
         if call.get("version") is not None and was.get("version") is None:
-            waits = f" and waits for {counted(need, 'ack')}" if isinstance(need, int) else ""
+            sends = f"It sends the write to {counted(len(asked), 'replica')}"
+            reason = f"{sends}. {_quorum_size('write', need)}".strip()
+            if isinstance(need, int) and me not in self._users:
+                reason = f"{sends} and waits for {counted(need, 'ack')}."
             headlines = (f"{me} assigns version {version_words(call['version'])} to {what}",
                          f"{me} assigns a version to {what}")
-            said = say(headlines, f"It sends the write to {counted(len(asked), 'replica')}{waits}.")
-            turn = turning(said, "gives version", what, call["version"], times=2)
-            self.retold.setdefault(event.id, turn.retold(said.with_reason(_why_version(call))))
+            turn = turning(attest(headlines, reason), "gives version", what, call["version"], times=2)
+            self.retold.setdefault(event.id, turn.retold(attest(headlines, _why_version(call))))
             return turn
         if not was:
-            return say(
+            return attest(
                 f"{me} starts the write {what}",
                 "It first asks the replicas for their versions. The write needs a newer one."
             )
         stored = [name for name in acks if name not in _names(was.get("acks"))]
         if stored:
-            return say(f"{stored[-1]} acknowledges {what} to {me}", _have(acks, call, "acknowledged it"))
+            return attest(f"{stored[-1]} acknowledges {what} to {me}", _have(acks, call, "acknowledged it"))
         if not (heard := [name for name in _answers(call) if name not in _answers(was)]):
             return None
         tells, (version, _) = f"{heard[-1]} tells {me} its version", _answers(call)[heard[-1]]
         if was.get("version") is None:
-            return say(f"{tells} of `{key}`", f"{_its(version)} The write needs a newer one.")
-        return say(f"{tells} too late", "The write already has its version, so this reply changes nothing.")
+            return attest(f"{tells} of `{key}`", f"{_its(version)} The write needs a newer one.")
+        effect = "" if me in self._users else ", so this reply changes nothing"
+        return attest(f"{tells} too late", f"The write already has its version{effect}.")
 
     # ---- what replicas hold
 
@@ -400,24 +444,24 @@ class Quorums(Teller):
             return None
         key = new[-1]
         version, value = _pair(now[key])
+        got = {} if event.message is None else self.reading.messages[event.message].fields
+        if node.id in self._users and (version is None or value != got.get("value")):
+            return None     # its `versions` may have another form
         what = f"`{_short(key)}={_short(value)}`"
         held = f" The old value was `{_short(_pair(before[key])[1])}`." if key in before else ""
         reason = (_its(version) + held, _its(version))
         sender = self.facts.sender(event)
-        reads = _records(self.scene.nodes[sender].fields.get("reads")).values() if sender else ()
-        if any(str(call.get("key")) == str(key) and call.get("version") == version
-               and node.id in _names(call.get("repairs")) for call in reads):
-            is_original = str(self.reading.messages[event.message or 0].fields.get("operation")) in self.versions
-            if not is_original:
-                return turning(say(f"{sender}'s read repairs {node.id}: {what}", reason), "read repair", what, times=2)
+        reads = _records(self.scene.nodes[sender].fields.get("reads")) if sender else {}
+        if operation_in(got) in reads and not _is_newer(_pair(before.get(key))[0], version):
+            return turning(attest(f"{sender}'s read repairs {node.id}: {what}", reason), "read repair", what, times=2)
         travelled_us = 0 if event.message is None else event.time_us - self.reading.messages[event.message].sent_us
         if _is_newer(_pair(before.get(key))[0], version):
-            said = say(f"{node.id} stores {what} over a newer version", held.strip())
+            said = attest(f"{node.id} stores {what} over a newer version", held.strip())
             self.retold[event.id] = turning(said, "goes back", what, major=True, why=True)
         elif travelled_us >= LATE_US:
-            said = say(f"{what} reaches {node.id} after {travelled_us // 1000} ms", "")
+            said = attest(f"{what} reaches {node.id} after {travelled_us // 1000} ms", "")
             self.retold[event.id] = turning(said, "arrives late", what, times=2)
-        return say(f"{node.id} stores {what}", reason)
+        return attest(f"{node.id} stores {what}", reason)
 
     def _siblings(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         now, before = table_in(node.fields.get("siblings")), table_in(old.get("siblings"))
@@ -426,31 +470,36 @@ class Quorums(Teller):
             return None
         key, held = new[-1], now[new[-1]]
         had = before[key] if isinstance(before.get(key), list) else []
+        if not all(isinstance(_pair(item)[0], dict) for item in held):
+            return None
         values = [f"`{_short(_pair(item)[1])}`" for item in held]
+        added = [item for item in held if item not in had]
         if len(held) > 1 and len(held) > len(had):
             keeps = f"{node.id} keeps {number_word(len(held))} siblings of `{_short(key)}`"
-            if _has_stale(held):
-                said = say(keeps, "One sibling's vector dominates another's.")
-            else:
-                said = say(keeps, (f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."))
-            return turning(said, "siblings", len(held), major=True, why=True, times=2)
+            reasons: tuple[str, ...] = f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."
+            if any(one[0] == other[0] for one, other in permutations(held, 2)):
+                reasons = ("Two siblings have the same vector.",)
+            elif _has_stale(held):
+                reasons = ("One sibling's vector dominates another's.",)
+            return turning(attest(keeps, reasons), "siblings", len(held), major=True, why=True, times=2)
         if len(held) == 1 and len(had) > 1:
             headlines = (f"{node.id}'s siblings of `{_short(key)}` become {values[0]}",
                          f"{node.id}'s siblings become one")
-            said = say(headlines, "The new version replaces all of them.")
+            said = attest(headlines, "The new version replaces all of them." if added else "It drops the others.")
             return turning(said, "resolves siblings", values, major=True, why=True)
         if had and len(held) == 1 and _loses(had[0], held[0]):
             goes_by_time = "time" in table_in(_pair(held[0])[0])
             rule = "the later timestamp wins" if goes_by_time else "no sibling is kept"
-            drops = say(f"{node.id} overwrites `{_short(_pair(had[0])[1])}` with {values[0]}",
-                        f"The new write had not seen the old one, but {rule}.")
+            drops = attest(f"{node.id} overwrites `{_short(_pair(had[0])[1])}` with {values[0]}",
+                           f"The new write had not seen the old one, but {rule}.")
             self.retold[event.id] = turning(drops, "overwrites", major=True, why=True)
             self.overwritten[str(key), repr(_pair(held[0])[0])] = (
                 f"{'A later' if goes_by_time else 'Another'} write replaced `{_short(_pair(had[0])[1])}` "
                 "without having seen it.")
-        stores = f"{node.id} stores"
-        return say((f"{stores} {values[-1]} for `{_short(key)}`", f"{stores} `{_short(key)}`"),
-                   _its(_pair(held[-1])[0]))
+        if not added:
+            return None
+        stores, (version, value) = f"{node.id} stores", added[-1]
+        return attest((f"{stores} `{_short(value)}` for `{_short(key)}`", f"{stores} `{_short(key)}`"), _its(version))
 
     def _hints(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         now, before = table_in(node.fields.get("hints")), table_in(old.get("hints"))
@@ -552,6 +601,10 @@ def _waits(need: Any) -> str:
     if need == 1:
         return "It uses the first reply."
     return f"It waits for {number_word(need)} replies before it picks a version."
+
+
+def _quorum_size(kind: str, need: Any) -> str:
+    return f"A {kind} quorum is {counted(need, 'replica')}." if isinstance(need, int) else ""
 
 
 def _are_siblings(value: Any) -> bool:

@@ -8,7 +8,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import STATUS, WORLD, changed_state
-from ..words import counted, shorten
+from ..words import Attested, counted, shorten
 from .replicas import MOST_SURVEYED, table_in
 from .rings import distance, key_text, names_in, numbers_in, pairs_in, positions_of, stored_of
 from .teller import Facts, Teller
@@ -41,7 +41,7 @@ class Placements(Teller):
             self.situation = self._survey(with_counts=False)
 
     def tell_situation(self) -> str | None:
-        return self.situation
+        return Attested(self.situation) if self.situation else None
 
     def _note_keys(self, event: Event, me: str) -> None:
         fields = self.scene.nodes[me].fields
@@ -87,7 +87,7 @@ class Placements(Teller):
                 if self.receivers == {self.newcomer}
                 else "some to servers that were already there"
             )
-            ringless = " No ring is used." if points == {0} else ""
+            ringless = " No ring is used." if points == {0} and "tokens" in fields else ""
             return f"Since {self.newcomer} joined, {count}keys have moved, {where}.{ringless}"
         if not with_counts:
             return None

@@ -8,7 +8,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Kind, Said, counted, say, shorten, with_pronoun
+from ..words import Kind, Said, attest, counted, say, shorten, with_pronoun
 from .replicas import MOST_SURVEYED, table_in
 from .teller import SILENT, Facts, Teller, TurningPoint, is_routine, turning
 
@@ -122,10 +122,12 @@ class Rings(Teller):
         held = {key for shown in others.values() for key in numbers_in(shown.get("keys"))}
         lost, had = sum(key not in held for key in keys), f"It held {counted(len(keys), 'key')}"
         if not lost:
-            return say(f"{me} crashes",
-                       f"{had}, and {'each' if keys[1:] else 'that key'} has a replica on a running server.")
-        return say(f"{me} crashes", f"{had}, which no running server has now." if lost == len(keys) else
-                                    f"{had}, including {counted(lost, 'key')} that no running server has now.")
+            fate = f"and {'each' if keys[1:] else 'that key'} has a replica on a running server"
+        elif lost == len(keys):
+            fate = "which no running server has now"
+        else:
+            fate = f"including {counted(lost, 'key')} that no running server has now"
+        return attest(f"{me} crashes", f"{had}, {fate}.")
 
     # ---- what is true
 
@@ -197,12 +199,14 @@ class Rings(Teller):
 
     def _membership(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         self.held.update(dict.fromkeys(numbers_in(old.get("keys")), node.id))
-        said = say(f"{node.id} now knows of {counted(len(names_in(node.fields['members'])), 'server')}",
-                   "It uses this list to recompute where each key belongs.")
         if node.fields.get("tokens"):
             self.reasons[event.id] = "Each key belongs to the server with the next point on the ring."
         elif "tokens" in node.fields and node.id in names_in(node.fields["members"]):
             self.reasons[event.id] = "Without a ring, each key's owner depends on the number of servers."
+        reason = "It uses this list to recompute where each key belongs."
+        if self.facts.is_users(node.id):
+            reason = self.reasons.get(event.id, "")
+        said = attest(f"{node.id} now knows of {counted(len(names_in(node.fields['members'])), 'server')}", reason)
         return turning(said, "learns members", why=True, times=1)
 
     def _stored(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -247,17 +251,17 @@ class Rings(Teller):
             return None
         what = f"key {key_text(keys[0], node.fields)}" if len(keys) == 1 else counted(len(keys), "key")
         if not new:
-            return say(f"{me} drops {what}", has)
+            return attest(f"{me} drops {what}", has)
         stuck, sender = self._stuck_replica(event), self.facts.sender(event)
         handed = event.message is not None and "items" in self.reading.messages[event.message].fields
         if stuck or not source or not sender or not handed:
             if isinstance(k := node.state.get("k"), int):
                 self.reasons[event.id] = f"A key is stored on the nearest {counted(k, 'server')} that a lookup finds."
-            return turning(say(f"{me} stores {what}", stuck or has), "keeps key", me)
+            return turning(attest(f"{me} stores {what}", stuck or has), "keeps key", me)
         if self.scene.is_up(sender) and new[0] in numbers_in(self.scene.nodes[sender].fields.get("keys")):
-            return turning(say(f"{me} gets {what} from {sender}", has), "hands over", sender, me, times=2)
-        said = say(f"{what.capitalize()} {'moves' if len(new) == 1 else 'move'} from {sender} to {me}", has,
-                   Kind.HANDOVER)
+            return turning(attest(f"{me} gets {what} from {sender}", has), "hands over", sender, me, times=2)
+        said = attest(f"{what.capitalize()} {'moves' if len(new) == 1 else 'move'} from {sender} to {me}", has,
+                      Kind.HANDOVER)
         return turning(said, "hands over", sender, me, times=2)
 
     def _holder(self, key: int, me: str) -> str | None:

@@ -1,4 +1,4 @@
-"""The turning points of a log with one decree for each slot, as in Multi-Paxos."""
+"""The words for a log with one decree for each slot, as in Multi-Paxos."""
 
 from __future__ import annotations
 
@@ -8,20 +8,39 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import LEADING, NodeScene, changed_state
-from ..words import Said, payload, say
+from ..words import Said, counted, payload, say
 from .ballots import named
 from .replicas import is_below
 from .teller import Teller, turning
 
 
 class SlotTurns(Teller):
-    """Tells what a leader proposes and executes, and what becomes of the proposals of earlier leaders."""
+    """Tells what a leader proposes and executes, and what becomes of the proposals of earlier leaders.
+
+    It reads `ballot`, `promises` and `slots` {number: {"ballot", "value", "chosen"}}.
+    """
+
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+        if "slots" in changed and (told := _slot(node, old)):
+            return told
+        ballot, sender = node.fields.get("ballot"), self.facts.sender(event)
+        if "election" not in node.shown_as or ballot is None:
+            return None
+        if "promises" in changed and node.fields["promises"]:
+            headline = f"{node.id} has {counted(len(node.fields['promises']), 'promise')} for {named(ballot)}"
+            if sender is None:
+                return say(headline, "It has started a new ballot and counts its own promise.")
+            values = "values" if self.reading.messages[event.message or 0].fields["accepted"] else "no value"
+            return say(headline, f"{sender} reports {values} for the slots in question.")
+        if "ballot" in changed and sender:
+            return say(f"{node.id} promises {named(ballot)}", "It must now reject all lower ballots.")
+        return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind not in ("deliver", "restart") or event.node not in self.nodes:
             return None
         node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
-        if "slots" not in old:
+        if not old.keys() >= {"slots", "ballot", "role"}:
             return None
         if event.kind == "restart":
             does = "has forgotten" if is_below(node.fields["ballot"], old["ballot"]) else "remembers"
@@ -54,9 +73,35 @@ class SlotTurns(Teller):
         return None
 
 
+def _slot(node: NodeScene, old: dict[str, Any]) -> Said | None:
+    slots, before = node.fields["slots"], old["slots"] if isinstance(old.get("slots"), dict) else {}
+    if not isinstance(slots, dict) or not all(isinstance(s, dict) and "chosen" in s for s in slots.values()):
+        return None
+    new = [number for number in slots if slots[number] != before.get(number)]
+    if not new or node.role is None:
+        return None
+    number = max(new, key=lambda n: bool(slots[n]["chosen"]))
+    slot, what = slots[number], payload(slots[number].get("value"))
+    if slot["chosen"]:
+        if node.role in LEADING:
+            return say(f"{node.id} marks slot {number} as chosen", f"Enough servers have accepted `{what}`.")
+        executed, order = node.state.get("executed"), ""
+        if isinstance(executed, list):
+            order = "So far, it has not executed any slot out of order."
+            if executed != list(range(1, len(executed) + 1)):
+                order = "It has executed slots out of order."
+        return say(f"{node.id} learns that slot {number} holds `{what}`", order)
+    under = named(slot.get("ballot"))
+    if node.role in LEADING:
+        return say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others to accept it under {under}.")
+    return say(f"{node.id} accepts `{what}` for slot {number}", f"The proposal carries {under}.")
+
+
 def _departure(leader: NodeScene, old: dict[str, Any], promise: MessageRecord) -> str | None:
     """Names the first slot in which a new leader does not go by the reports, or overwrites a chosen command."""
-    reports = [*old.get("promises", {}).values(), promise.fields.get("accepted", {})]
+    if "promises" not in old:
+        return None
+    reports = [*old["promises"].values(), promise.fields.get("accepted", {})]
     slots = leader.fields["slots"]
     for number in sorted({*slots}.union(*reports), key=int):
         slot, before = slots.get(number, {}), old["slots"].get(number, {})

@@ -1,7 +1,7 @@
 """Chooses the tellers of a run by the words that its classes declare in `shown_as`."""
 
 from .agreement import Agreement, Orders
-from .ballots import Ballots, Choices
+from .ballots import Ballots
 from .broadcasts import Broadcasts
 from .brokers import Brokers
 from .calls import Calls
@@ -85,7 +85,7 @@ TOPICS: dict[type[Teller], set[str]] = {
     LogTurns: {"log"},
     Walkthrough: {"walkthrough"},
     ViewChanges: {"agreement"},
-    Elections: {"election", "agreement", "primary_backup"},
+    Elections: {"election", "primary_backup"},
     Shops: {"shop"},
     Replication: {"log"},
     Agreement: {"agreement"},
@@ -94,7 +94,6 @@ TOPICS: dict[type[Teller], set[str]] = {
     Merges: {"crdt"},
     Ballots: {"ballots"},
     SlotTurns: {"ballots"},
-    Choices: {"ballots"},
     Rounds: {"rounds"},
     Snapshots: {"snapshot"},
     Vectors: {"stamps", "hold_back"},

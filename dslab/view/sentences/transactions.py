@@ -1,5 +1,7 @@
 """The words for two-phase commit between a transaction manager and resource managers."""
 
+from collections.abc import Container
+
 from dslab.sim import Event
 from dslab.sim.wording import listed
 
@@ -44,8 +46,12 @@ class Transactions(SoleTeller):
         return commit_situation(self.scene, self.nodes, managers[0]) if managers else None
 
 
-def commit_situation(scene: Scene, nodes: list[str], coordinator: str) -> str | None:
-    """Says how a two-phase commit has come out, or who is in doubt and why."""
+def commit_situation(scene: Scene, nodes: list[str], coordinator: str, not_in_doubt: Container[str] = ()) -> str | None:
+    """Says how a two-phase commit has come out, or who is in doubt and why.
+
+    Args:
+        not_in_doubt: participants that have not voted yes or have been told the decision, whatever state they show.
+    """
     states = {name: scene.nodes[name].state.get("state") for name in nodes if name != coordinator}
     committed, aborted, prepared = (
         [name for name in states if states[name] == state] for state in ("committed", "aborted", "prepared")
@@ -55,7 +61,7 @@ def commit_situation(scene: Scene, nodes: list[str], coordinator: str) -> str | 
     if states and len(committed or aborted) == len(states):
         harmless = "" if scene.is_up(coordinator) else f", so none has to wait for {coordinator}"
         return f"All participants have {'committed' if committed else 'aborted'}{harmless}."
-    waiting = list(filter(scene.is_up, prepared))
+    waiting = [name for name in prepared if scene.is_up(name) and name not in not_in_doubt]
     for name in waiting:
         if why := scene.obstacle(coordinator, name) if scene.is_up(coordinator) else scene.condition(coordinator):
             blocked = [name] if scene.is_up(coordinator) else waiting[:3]
