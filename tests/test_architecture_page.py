@@ -82,7 +82,8 @@ def test_the_captioned_replicas_say_what_the_page_quotes(tmp_path):
     trace = lab.trace()
     states = trace.state_at(len(trace) - 1)
     captions = [fill_in(lab.spec["captions"][server], states[server]) for server in trace.servers]
-    assert captions == ["[crown] writer", "holds 1", "holds 1"]
+    assert captions == ["[crown] primary, view 1", "backup, view 1", "backup, view 1"]
+    assert "n2: backup, view 1" in [headline for headline, _ in lab._run(lab.branch).says.values()]
     assert {fill_in(lab.spec["labels"][sent.type], sent.fields) for sent in trace.messages} == {"copy x=1"}
 
 

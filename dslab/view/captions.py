@@ -57,6 +57,7 @@ from .authors import nodes_with_own_words, users_nodes
 from .placeholders import FIELD, fill_text
 from .placeholders import fill_in as fill_in
 from .scene import NodeScene
+from .words import as_written
 
 EMBLEM = re.compile(r"\[(crown|lock)\] ?")
 COMMA_OUTSIDE_BRACES = re.compile(r", (?![^{}]*\?\})")
@@ -106,6 +107,8 @@ class Wording(_Words):
             "subjects": self.subjects,
             "node_roles": self.roles,
             "omitted_types": list(self.omitted),
+            "users_nodes": sorted(self.users_nodes),
+            "own_words": sorted(self.own_words),
         }
         return self._asdict() | {name: table for name, table in optional.items() if table}
 
@@ -134,6 +137,15 @@ class Wording(_Words):
             else:
                 return [words for part in parts if (words := filled[part])]
         return []
+
+    def own_caption(self, node: NodeScene) -> str:
+        """Returns a node's caption for use in a sentence, or "" unless a user has written it."""
+        parts = self.parts(node.id, node.state) if node.id in self.own_words else None
+        return as_written(", ".join(parts)) if parts else ""
+
+    def serving(self, nodes: Sequence[str]) -> list[str]:
+        """Returns those of these nodes that may be called servers. If some have that role, the others are devices."""
+        return [node for node in nodes if self.roles.get(node) == "server"] or list(nodes)
 
     def emblem(self, node: str, state: Mapping[str, Any]) -> str | None:
         """Returns "crown" or "lock" if the node's caption has one now. The role "leader" always has a crown."""
@@ -170,14 +182,13 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     sent = dict.fromkeys(type(body) for body in records_of(trace).select_messages("body") if isinstance(body, Message))
     kinds = [*_handled_messages(list(dict.fromkeys(classes.values()))), *sent]
     staging = staging_of(*dict.fromkeys(classes.values()), system=system)
-    found = Wording(_captions(classes, system), _of_messages(kinds, "label", staging.labels))
+    found = node_wording(system) if system else Wording({}, {})
+    found.labels.update(_of_messages(kinds, "label", staging.labels))
     node_tints = {node: _texts(texts) for node, texts in (staging.tints or {}).items() if node in classes}
     message_tints = _staged_message_tints(staging.tints or {}, classes)
     found.tints = _with_fields(_of_nodes(classes, "tint")) | node_tints
-    found.subjects = _with_fields(_of_nodes(classes, "subject"))
     found.message_tints = _of_messages(kinds, "tint", message_tints)
     found.message_subjects = _with_fields(_of_messages(kinds, "subject"))
-    found.roles = {node: role for node, cls in classes.items() if (role := _role(node, cls))}
     found.picture, found.to_scale = staging.picture, bool(staging.to_scale)
     found.values = [str(value) for value in staging.values or ()]
     found.hidden_notes, found.rejected = staging.hidden_notes or (), staging.rejected or ()
@@ -207,14 +218,15 @@ def _staged_message_tints(tints: Mapping[str, Texts], nodes: Collection[str]) ->
 
 
 def node_wording(system: System) -> Wording:
-    """Reads only the captions, their subjects and whose code runs, which takes no pass over a trace."""
+    """Reads only the captions, their subjects, the roles and whose code runs, which takes no pass over a trace."""
     found = Wording(_captions(system.classes, system), {})
     found.subjects = _with_fields(_of_nodes(system.classes, "subject"))
+    found.roles = {node: role for node, cls in system.classes.items() if (role := _role(node, cls))}
     found.users_nodes, found.own_words = users_nodes(system), nodes_with_own_words(system)
     return found
 
 
-def _captions(classes: Mapping[str, type[Node]], system: System | None) -> dict[str, list[str]]:
+def _captions(classes: Mapping[str, type[Node]], system: System) -> dict[str, list[str]]:
     """Reads each node's caption. A node whose class has none gets the one in `Staging.captions`, if any."""
     staged = staging_of(*dict.fromkeys(classes.values()), system=system).captions or {}
     return {node: _texts(texts) for node, texts in staged.items() if node in classes} | _of_nodes(classes, "caption")

@@ -148,7 +148,7 @@ def gloss(record: MessageRecord, template: str = "", plain: bool = False) -> str
         filled = list(pieces)
         filled[1::2] = [ends.get(name) or word(name, fields[name]) for name in pieces[1::2]]
         return "".join(filled).rstrip(".") + "."  # no str.format: the text may be a student's
-    listed = ", ".join(f"{name.replace('_', ' ')} {ends.get(name) or word(name, fields[name])}" for name in fields)
+    listed = ", ".join(f"{name.replace('_', ' ')} {word(name, fields[name])}" for name in fields)
     return f"{record.source} sends {record.type} to {record.target}" + (f": {listed}." if listed else ".")
 
 

@@ -110,17 +110,29 @@ GLOSSARY = {
     "property-violated": Entry("broken", "is false here; click to see where"),
     "property-unknown": Entry("cannot be judged", "has no verdict; click to see why"),
 }
+# A protocol with its own words keeps the marks. Its captions explain those that are None here.
+WITHOUT_ROLES = {
+    "leader": Entry("crown", "marks the server that is in charge"),
+    "candidate": None,
+    "follower": None,
+    "term": Entry("number", "is also shown as a colour"),
+    "match": Entry("match", "is the last entry that a server acknowledged"),
+    "next": Entry("next", "is the next entry to be sent"),
+    "leaderless": Entry("dotted timeline", "means that no server wears the crown"),
+}
 DEFINED = {word: entry.means for word, entry in GLOSSARY.items() if entry.means}
 LINK = re.compile(r"\]\(#lab-([^)]*)\)")
 
 
-def glossary_for(shown_as: Collection[str]) -> dict[str, dict[str, str]]:
+def glossary_for(shown_as: Collection[str], has_own_words: bool = False) -> dict[str, dict[str, str]]:
     """The glossary of a lab whose classes have these words: every mark, and the definitions that are true there."""
     def told(entry: Entry) -> dict[str, str]:
-        keys = ("name", "shows") if entry.only and entry.only not in shown_as else ("name", "shows", "means", "here")
+        is_foreign = entry.only and (has_own_words or entry.only not in shown_as)
+        keys = ("name", "shows") if is_foreign else ("name", "shows", "means", "here")
         return {key: getattr(entry, key) for key in keys if getattr(entry, key)}
 
-    return {mark: told(entry) for mark, entry in GLOSSARY.items()}
+    entries = {**GLOSSARY, **WITHOUT_ROLES} if has_own_words else GLOSSARY
+    return {mark: told(entry) for mark, entry in entries.items() if entry}
 
 
 def with_definitions(markdown: str) -> str:

@@ -19,15 +19,15 @@ from dslab.sim.timers import split_timer
 from .captions import Wording
 from .interleaving import interleaving
 from .scene import LEADING, NodeScene, Reading, changed_state, first_scene, ignored
-from .sentences.faults import tell_action
+from .sentences.faults import tell_action, uses_topics_words
 from .sentences.plain import tell_plainly
 from .sentences.teller import ODD_STATE, SILENT, STEPS, Facts, Teller, TurningPoint, is_routine, overriding, turning
 from .sentences.threads import tell_step
 from .sentences.topics import tellers_for
-from .sentences.witness import tell_bare_facts
+from .sentences.witness import changed_caption, tell_bare_facts
 from .story.draft import Draft
-from .story.general import GENERAL
-from .words import HEADLINE, REASON, Kind, Said, in_words, number_word, say, shorten
+from .story.general import GENERAL, MOST_CAPTIONS
+from .words import HEADLINE, REASON, Basis, Kind, Said, in_words, number_word, say, shorten
 
 
 def narrate(reading: Reading) -> dict[int, Said]:
@@ -68,7 +68,7 @@ class Narrator:
         for event in self.reading.events:
             changed = self.scene.apply(event)
             if ignored(event):
-                if refusal := tell_action(event, self.scene, self.reading):
+                if refusal := tell_action(self.facts, event):
                     yield event.id, refusal
                 continue
             if event.kind == "invoke":
@@ -100,9 +100,17 @@ class Narrator:
         if node.id in self.scene.clients:
             return told or tell_plainly(self.facts, event, node)
         step = self._server(told, event, node, changed)
-        if told:
-            return told
-        return self._lull(event) if step is None or step is SILENT else step
+        if node.id in self.facts.wording.own_words and node.shown_as:
+            step = self._by_caption(step, event, node)
+        is_untold = step is None or (step is SILENT and told is None)
+        return self._lull(event) if is_untold else step
+
+    def _by_caption(self, said: Said | None, event: Event, node: NodeScene) -> Said | None:
+        """A user's caption that has changed is news, even where the node's topic sees only routine."""
+        if isinstance(said, TurningPoint) or not changed_caption(self.facts, node):
+            return said
+        bare = tell_bare_facts(self.facts, event, said.kind if said and said.basis is Basis.BARE else "")
+        return turning(bare, "caption", bare[0], why=True, times=MOST_CAPTIONS)
 
     def _ask(self, earlier: Said | None, event: Event, teller: Teller, method: Callable[..., Said | None],
              *arguments: object) -> Said | None:
@@ -127,7 +135,7 @@ class Narrator:
             return self._start() if event.id == self.facts.first_start else None
         if event.kind == "complete":
             return self._complete(event)
-        return tell_action(event, self.scene, self.reading)
+        return tell_action(self.facts, event)
 
     def _server(self, told: Said | None, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
         told_by_fields = "role" in node.fields or "log" in node.fields      # their words beat those for a message
@@ -152,7 +160,8 @@ class Narrator:
 
     def _start(self) -> Said:
         absent = {event.node for event in self.reading.events if event.kind == "absent"}
-        servers = [self.scene.nodes[n] for n in self.scene.servers if n not in absent]
+        wording = self.facts.wording
+        servers = [self.scene.nodes[n] for n in wording.serving(self.scene.servers) if n not in absent]
         servers = [node for node in servers if {"shared_file", "consumer"}.isdisjoint(node.shown_as)] or servers
         count = number_word(len(servers)).capitalize()
         what = f"{count} servers start" if len(servers) != 1 else "One server starts"
@@ -164,7 +173,10 @@ class Narrator:
             if timers[name][2] < timers[name][3]
         ]
         leading = [node for node in servers if node.role in LEADING]
-        if leading:
+        if not uses_topics_words(self.facts):
+            if leading and (caption := wording.own_caption(leading[0])):
+                return say(what, f"{leading[0].id} begins as “{caption}”.")
+        elif leading:
             what += f" with {leading[0].id} as {leading[0].role}"
         elif any("election" in node.shown_as and "role" in node.fields for node in servers):
             what += " without a leader"
@@ -174,7 +186,11 @@ class Narrator:
             forced = (event for event in self.reading.events if event.kind == "timeout" and event.node != first)
             if any(event.time_us <= due_us for event in forced):
                 return say(what, "The schedule decides which timer expires first.")
-            return say(what, f"{first} drew the shortest {name} timeout, so its timer expires first.")
+            drew = f"{first} drew the shortest {name} timeout"
+            # A user's node may reset that timer, or have another that is due sooner.
+            expiries = ((event.node, event.time_us) for event in self.reading.events if event.kind == "timer")
+            is_first = not wording.users_nodes or next(expiries, None) == (first, due_us)
+            return say(what, f"{drew}, so its timer expires first." if is_first else f"{drew}.")
         if self.reading.messages and self.reading.messages[0].sent_event in range(self.facts.first_start + 1):
             return say(what, "The first messages are already in transit.")
         if any("successors" in node.fields for node in servers):
@@ -192,7 +208,8 @@ class Narrator:
         gets = f"{event.node} receives the result `{result}`"
         timed = gets + took if len(gets + took) <= HEADLINE else f"{event.node}'s result is `{result}`{took}"
         bare = f"{event.node} receives its result{took}"
-        reason = "It stops waiting." if result == "failed" else "The operation is complete."
+        gives_up = result == "failed" and event.node not in self.facts.wording.users_nodes
+        reason = "It stops waiting." if gives_up else "The operation is complete."
         said = say((timed, gets, bare), reason, Kind.RESULT)
         if said[0] != bare:
             return said

@@ -232,7 +232,7 @@ class Run:
             return None
         unreached = knows_goals and bool(system.eventually or system.after_faults) and any(
             v.status == (VIOLATED if v.kind == AFTER_FAULTS else NOT_YET) for v in self.verdicts)
-        return dead_end(self.reading, unreached, sum(latency_range_us(system.disk, "disk")), draft.scene)
+        return dead_end(draft.facts, unreached, sum(latency_range_us(system.disk, "disk")))
 
     def history(self, name: str) -> Chart:
         """The operations, judged by the property of this name that is about histories; each is worked out once.

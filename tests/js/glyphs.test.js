@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { clockText, durationText, plainText, speedText, termClass, valueText } from "../../dslab/widgets/static/shared/format.js";
+import { JSDOM } from "jsdom";
+import { describeFrame } from "../../dslab/widgets/static/panels/describe.js";
+import { clockText, durationText, markup, plainText, speedText, termClass, valueText } from "../../dslab/widgets/static/shared/format.js";
 import * as glyphs from "../../dslab/widgets/static/stage/glyphs.js";
+import { spokenTally, withLackingMajority } from "../../dslab/widgets/static/stage/tally.js";
 import { assembleTrace, decodeChunk } from "../../dslab/widgets/static/shared/trace.js";
 import { electionRun, modelState, partitionRun } from "./fixture.js";
 
@@ -23,6 +26,35 @@ test("a candidate's name tells its tally, and an election's result stays in the 
   assert.deepEqual([statusAfter(0), statusAfter(150_000)], ["reached", "reached"], "heartbeats are no news");
   assert.equal(trace.kind(trace.n - 1), "restart");
   assert.equal(view(trace, trace.frameAt(trace.n - 1), trace.node(won)).tally, null);
+});
+
+test("a server with its own words is named and described by its caption alone", () => {
+  const { spec, branches, chunks } = modelState(electionRun());
+  const caption = ["{role=leader?}[crown] primary, view {term}", "backup, view {term}"];
+  const own = { ...spec, own_words: spec.servers, captions: Object.fromEntries(spec.servers.map((id) => [id, caption])) };
+  const trace = assembleTrace(branches, { A: decodeChunk(chunks.A) }, "A", own);
+  trace.events.tallies = [];      // Python words them
+  for (let event = 0; event < trace.n; event++) {
+    const frame = trace.frameAt(event);
+    const views = spec.servers.map((id) => view(trace, frame, id));
+    const words = [describeFrame(frame, { trace }).split("In transit")[0], ...views.flatMap(({ name, captions }) => [name, ...captions])];
+    assert.doesNotMatch(words.join("; "), /leader|follower|candidate|term|vote/);
+  }
+  assert.equal(view(trace, at(trace, 1_412_500), "n2").name, "n2, backup, view 4");
+});
+
+test("a tally in a joint configuration says which majority it lacks", () => {
+  const tally = { noun: "copies", about: "old + new", counted: ["n3", "n4", "n5"], need: null, status: "waiting", refusals: [], text: "3 copies" };
+  const joint = { outgoing: ["n1", "n2", "n3"], voters: ["n1", "n2", "n3", "n4", "n5"] };
+  assert.equal(spokenTally(withLackingMajority(tally, joint)), "for old + new: 3 copies, needs 1 more old server");
+  assert.deepEqual(withLackingMajority({ ...tally, counted: ["n1", "n3"] }, joint).lacking, { count: 1, among: "new" });
+  assert.equal(withLackingMajority(tally, { ...joint, outgoing: [] }), tally);
+});
+
+test("a line cannot break between a term and its comma", () => {
+  const { document } = new JSDOM("").window;
+  const [before, term, after] = markup(document, "n4, the leader in term {term:2}, crashes");
+  assert.deepEqual([before, term.className, term.textContent, after], ["n4, the leader in term ", "ds-unbroken", "2,", " crashes"]);
 });
 
 test("followers say whom they voted for only while that server stands", () => {

@@ -1,6 +1,6 @@
 """The words for clients that send numbered requests: who refuses them, and whom they ask next."""
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 
 from ..scene import NodeScene, changed_state
 from ..words import Kind, Said, say
@@ -39,9 +39,8 @@ class Clients(Teller):
                 )
             return None if "command" in changed or "number" in changed else tell_plainly(self.facts, event, client)
         if "contact" not in changed and event.kind != "timer":
-            if event.message is not None and self.reading.messages[event.message].fields.get("ok") is False:
-                return say(f"{sender} cannot serve {me}'s request", self._why_not(self.scene.nodes[sender or ""], me))
-            return None
+            reply = self.reading.messages[event.message or 0]
+            return self._refusal(reply) if reply.fields.get("ok") is False else None
         contact, previous = self.scene.nodes[me].fields.get("contact"), self.facts.before.get(me, {}).get("contact")
         if event.kind == "timer":
             if "command" in changed or "number" in changed:
@@ -57,15 +56,28 @@ class Clients(Teller):
             )
         if self.scene.nodes[me].fields.get("command") is None or "number" in changed:
             return None  # the answer itself; `complete` tells it, and `invoke` a queued request that begins now
-        does = "is the leader" if "leader" in self.scene.nodes[sender or ""].fields else "handles such requests"
-        return say(
-            f"{previous} redirects {me} to {contact}",
-            self.facts.unless_stopped(me, contact, f"{previous} believes that {contact} {does}"),
-        )
+        return self._redirection(self.scene.nodes[sender or ""], me, str(contact))
 
-    def _why_not(self, server: NodeScene, client: str) -> str:
-        if "quorum" in server.shown_as:
-            return f"Too few replicas replied to {server.id} in time."
-        if "leader" in server.fields:
-            return f"{server.id} replied without naming a leader. {client} will retry after a timeout."
-        return f"{server.id} has replied with an error."
+    def _redirection(self, server: NodeScene, client: str, contact: str) -> Said:
+        wording = self.facts.wording
+        if server.id in wording.users_nodes or server.id in wording.own_words:
+            why = f"The reply tells {client} to ask {contact} instead"
+        else:
+            does = "is the leader" if "leader" in server.fields else "handles such requests"
+            why = f"{server.id} believes that {contact} {does}"
+        return say(f"{server.id} redirects {client} to {contact}", self.facts.unless_stopped(client, contact, why))
+
+    def _refusal(self, reply: MessageRecord) -> Said:
+        """Tells a reply with `ok=False` that has not sent its client to another server."""
+        wording, server, client = self.facts.wording, self.scene.nodes[reply.source], self.scene.nodes[reply.target]
+        is_courses = server.id not in wording.users_nodes
+        has_topics_words = server.id not in wording.own_words
+        is_open = not client.is_idle_client and reply.fields.get("number") == client.fields.get("number")
+        if "quorum" in server.shown_as and is_courses and has_topics_words:
+            reason = f"Too few replicas replied to {server.id} in time."
+        elif "leader" in server.fields and has_topics_words and reply.fields.get("leader") is None:
+            retry = f" {client.id} will retry after a timeout." if is_open else ""
+            reason = f"{server.id} replied without naming a leader.{retry}"
+        else:
+            reason = f"{server.id} has replied with an error."
+        return say(f"{server.id} {'cannot serve' if is_courses else 'refuses'} {client.id}'s request", reason)

@@ -47,7 +47,10 @@ def tell_plainly(facts: Facts, event: Event, node: NodeScene, values: bool = Tru
         return say(headline, f"It replies `{result}` to {answers[0].target} in this step.", kind)
     if event.kind == "deliver":
         if "election" in node.shown_as and record.fields.get("entries") == []:
-            return say(headline, "It is a heartbeat, which carries no entries.", kind)
+            # A user's message of another type may happen to have such a field.
+            is_rafts = record.type == "AppendEntries" or record.source not in facts.wording.users_nodes
+            if is_rafts and record.source not in facts.wording.own_words:
+                return say(headline, "It is a heartbeat, which carries no entries.", kind)
         template = SERIAL.sub("", facts.templates.get(record.type, ""))
         if record.source == node.id:
             template = template.replace("{source} asks {target} ", "{source} asks itself ")

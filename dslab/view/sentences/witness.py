@@ -39,13 +39,14 @@ def tell_bare_facts(facts: Facts, event: Event, kind: str = "") -> Said:
 
 def _news(facts: Facts, event: Event, node: NodeScene) -> tuple[str, ...]:
     """Return headlines for what has changed, best first. A class's own caption comes before the words of its topic."""
-    caption = _changed_caption(facts, node)
+    caption = changed_caption(facts, node)
     if node.id in facts.wording.own_words:
         return caption or _changed_log(facts, event, node)
     return _changed_log(facts, event, node) or _changed_field(facts, event, node) or caption
 
 
-def _changed_caption(facts: Facts, node: NodeScene) -> tuple[str, ...]:
+def changed_caption(facts: Facts, node: NodeScene) -> tuple[str, ...]:
+    """Return headlines that quote a node's caption, or none unless this step has changed it."""
     before = facts.wording.parts(node.id, facts.state_before.get(node.id, {})) or []
     now = facts.wording.parts(node.id, node.state) or []
     fresh = [part for part in now if part not in before]

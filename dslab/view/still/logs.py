@@ -9,6 +9,7 @@ from ..scene import NodeScene, Scene, term_of
 from ..svg import DANGER, INK, INK2, PAPER, WASH2, n, rect, term_fill
 from ..words import payload, shorten
 from .canvas import LINE_HEIGHT, Box, Canvas, centred, text_width
+from .captions import Lettering
 from .ground import tint_colour
 from .islands import Island, Spot
 
@@ -32,9 +33,9 @@ def fit_under_servers(scene: Scene, sides: int) -> bool:
     return is_small and is_brief and not has_snapshot and all("log" in node.fields for node in nodes)
 
 
-def draw_slots(canvas: Canvas, node: NodeScene, spot: Spot, asking: bool) -> None:
+def draw_slots(canvas: Canvas, node: NodeScene, spot: Spot, lettering: Lettering) -> None:
     """Draws a server's last entries in the last line under it. "+4" before them counts those that are left out."""
-    entries = node.log[-MOST_SLOTS:]
+    asking, entries = lettering.asking, node.log[-MOST_SLOTS:]
     pitch = max((_slot_width(entry) for entry in entries), default=0) + SLOT_GAP
     lead = 0.0
     if len(entries) < node.last_index or len(entries) * pitch > spot.room:
@@ -43,7 +44,7 @@ def draw_slots(canvas: Canvas, node: NodeScene, spot: Spot, asking: bool) -> Non
     first, width = node.last_index - len(entries), lead + len(entries) * pitch
     left, y = spot.x - width / 2, spot.y + spot.r + 5 + (spot.lines - 0.5) * LINE_HEIGHT
     canvas.take(Box.around(spot.x, y, width, SLOT_HEIGHT), node.id)
-    canvas.sentences.append(_describe_log(node, first, asking))
+    canvas.sentences.append(_describe_log(node, first, lettering))
     if first:
         canvas.marks.append(centred(left + lead / 2, y, f"+{first}"))
     for place, entry in enumerate(entries):
@@ -85,8 +86,9 @@ def _entry_box(node: NodeScene, index: int, box: Box, asking: bool) -> tuple[str
     return rect(*place, PAPER, colour, "2 1.5"), INK
 
 
-def draw_logs(canvas: Canvas, scene: Scene, box: Box, islands: list[Island], asking: bool) -> None:
+def draw_logs(canvas: Canvas, scene: Scene, box: Box, islands: list[Island], lettering: Lettering) -> None:
     """Draws the newest entries, each row on its island's tint. While `asking`, none says whether it is committed."""
+    asking = lettering.asking
     nodes = [scene.nodes[server] for server in scene.servers if "shared_file" not in scene.nodes[server].shown_as]
     longest = max(node.last_index for node in nodes)
     first, pitch = max(0, longest - CELLS), min(20, (box.height - 36) / len(nodes))
@@ -104,7 +106,7 @@ def draw_logs(canvas: Canvas, scene: Scene, box: Box, islands: list[Island], ask
             centred(box.left + 8, y, shorten(node.id, 3), DANGER if node.status == "crashed" else INK, True)
         )
         canvas.marks += _cells(node, first, left, y, asking)
-        canvas.sentences.append(_describe_log(node, first, asking))
+        canvas.sentences.append(_describe_log(node, first, lettering))
     if not asking and any("commit_index" in node.fields for node in nodes):
         y = top + pitch * len(nodes) + 9
         canvas.marks += [rect(left, y - 3.5, 7, 7, INK2, ""), centred(left + 34, y, "committed", size=8)]
@@ -112,11 +114,12 @@ def draw_logs(canvas: Canvas, scene: Scene, box: Box, islands: list[Island], ask
         canvas.marks.append(centred(left + 32, y + 11, "not known", size=8))
 
 
-def _describe_log(node: NodeScene, first: int, asking: bool) -> str:
+def _describe_log(node: NodeScene, first: int, lettering: Lettering) -> str:
+    era = "marked" if node.id in lettering.wording.own_words else "from term"
     facts = [f"a snapshot up to entry {node.base}"] if node.base > first else []
     for index, entry in enumerate(node.log[max(0, first - node.base) :], start=max(first, node.base) + 1):
-        facts.append(f"entry {index} from term {term_of(entry)}" if term_of(entry) else f"entry {index}")
-    if facts and not asking and "commit_index" in node.fields:
+        facts.append(f"entry {index} {era} {term_of(entry)}" if term_of(entry) else f"entry {index}")
+    if facts and not lettering.asking and "commit_index" in node.fields:
         facts.append(f"committed up to entry {node.committed}" if node.committed else "no commit known")
     return f"{node.id}'s log{f' after entry {first}' if first else ''}: {', '.join(facts) or 'empty'}."
 

@@ -86,7 +86,7 @@ def cluster(
     if rows:
         draw_service(canvas, rows, aside)
     elif logs:
-        draw_logs(canvas, scene, aside, islands, asking)
+        draw_logs(canvas, scene, aside, islands, lettering)
     return canvas.svg()
 
 
@@ -128,7 +128,7 @@ def draw_cluster(
     for node in sorted(servers, key=lambda node: not lettering.emblem(node)):
         spot = spots[node.id]
         if slots:
-            draw_slots(canvas, node, spot, lettering.asking)
+            draw_slots(canvas, node, spot, lettering)
             spot = spot._replace(lines=spot.lines - 1)
         draw_words(canvas, node, spot, lettering)
     for island in islands:

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from dslab.sim import System
 from dslab.sim.properties import Violation
+from dslab.sim.wording import listed
 from dslab.view.captions import Wording, node_wording, wording
 from dslab.view.charts.drawing import valid_xml
 from dslab.view.charts.marks import note as note_mark
@@ -19,6 +20,7 @@ from dslab.view.keyframes import key_frames
 from dslab.view.lanes import Still, draw, lay_out, lay_out_disagreement
 from dslab.view.narrate import narrate_with_story
 from dslab.view.scene import NodeScene, Reading, Scene, scene_at, scenes_at
+from dslab.view.sentences.teller import term_words
 from dslab.view.strip import strip
 from dslab.view.survey import survey
 from dslab.view.svg import DANGER, INK, INK2, LINE, PAPER, SANS, disc, n, rect, text
@@ -75,12 +77,13 @@ def storyboard(
     facts, says = facts or survey(reading), says or narrate_with_story(reading, system and node_wording(system))[0]
     frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
     *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
-    captions = [_caption(facts, says, event, scene) for event, scene in zip(frames, scenes, strict=True)]
-    if asking:
-        captions = [Said((fact, "")) for fact, _ in captions]
-    paragraph = _paragraph(reading, is_observed, frames, captions, "" if asking else _ending(last, facts), note)
     declared = wording(reading.trace, system)
     declared.quorums = quorums or {}
+    captions = [_caption(facts, says, event, scene, declared) for event, scene in zip(frames, scenes, strict=True)]
+    if asking:
+        captions = [Said((fact, "")) for fact, _ in captions]
+    ending = "" if asking else _ending(last, facts, declared)
+    paragraph = _paragraph(reading, declared, is_observed, frames, captions, ending, note)
     heading = text(PAD + 4, 30, title or f"{reading.trace.system}, seed {reading.trace.seed}", 15, INK, 650)
     heading += describe([f"Title: {title}" if title else ""])  # only this names the rule that a proof switches off
     if lanes := _lanes(reading, declared, picture, () if asking else violations, beside):
@@ -183,27 +186,38 @@ def _wrap(words: str, width: int) -> list[str]:
     return lines
 
 
-def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Scene) -> Said:
+def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Scene, declared: Wording) -> Said:
     if event in says:
         return says[event]
     leaders = scene.leaders()
     if leaders:
-        committed = max((c["index"] for c in facts["commits"] if c["event"] <= event), default=0)
-        return Said((_leads(leaders[0]), f"Just before the first fault, {_entries(committed)} committed."))
+        reason = "This is just before the first fault."
+        if _shows_commits(scene):
+            committed = max((c["index"] for c in facts["commits"] if c["event"] <= event), default=0)
+            reason = f"Just before the first fault, {_entries(committed)} committed."
+        return Said((_leads(leaders[0], declared), reason))
     earlier = [e for e in says if e <= event]
     return says[earlier[-1]] if earlier else Said(("The run begins", ""))
 
 
-def _leads(leader: NodeScene) -> str:
-    word = "epoch" if "epoch" in leader.fields else "term"
-    return f"{leader.id} is leader in {word} {{term:{leader.term}}}" if leader.term else f"{leader.id} is leader"
+def _leads(leader: NodeScene, declared: Wording) -> str:
+    if leader.id in declared.own_words:
+        caption = declared.own_caption(leader)
+        return f"{leader.id} is “{caption}”" if caption else f"{leader.id} wears the crown"
+    return f"{leader.id} is {leader.role}" + (f" in {term_words(leader)}" if leader.term else "")
 
 
-def _paragraph(reading: Reading, is_observed: bool, frames: list[int], captions: list[Said], *more: str) -> str:
+def _shows_commits(scene: Scene) -> bool:
+    return any("commit_index" in node.fields for node in scene.nodes.values())
+
+
+def _paragraph(reading: Reading, declared: Wording, is_observed: bool, frames: list[int], captions: list[Said],
+               *more: str) -> str:
     trace = reading.trace
-    clients = f" and {_count(len(trace.clients), 'client')}" if trace.clients else ""
     kind = "computer" if "chat" in trace.shown_as[trace.servers[0]] else "server"
-    what = f"{trace.system}, {_count(len(reading.servers), kind)}{clients}"
+    servers = len(declared.serving(reading.servers))
+    counts = {kind: servers, "client": len(trace.clients), "other node": len(reading.servers) - servers}
+    what = f"{trace.system}, {listed([_count(number, noun) for noun, number in counts.items() if number])}"
     run = f"{trace.until_us / 1e6:g} s"
     if not is_observed:
         run = f"seed {trace.seed}, {run}, {_count(len(trace.schedule), 'action')}"
@@ -213,12 +227,18 @@ def _paragraph(reading: Reading, is_observed: bool, frames: list[int], captions:
     return " ".join([*sentences, *filter(None, more)])
 
 
-def _ending(last: Scene, facts: dict[str, Any]) -> str:
+def _ending(last: Scene, facts: dict[str, Any], declared: Wording) -> str:
     if not facts["stations"] and not facts["commits"]:
         return ""
     leaders = last.leaders()
-    leads = plain_text(_leads(leaders[0])) if leaders else "there is no leader"
-    if facts["decisions"] and not facts["commits"]:  # it chooses values, and has no entries to commit
+    if leaders:
+        leads = plain_text(_leads(leaders[0], declared))
+    elif declared.own_words:
+        leads = "no server wears the crown"
+    else:
+        has_views = any("view" in node.fields for node in last.nodes.values())
+        leads = f"there is no {'primary' if has_views else 'leader'}"
+    if not _shows_commits(last):
         return f"At the end, {leads}."
     committed = facts["commits"][-1]["index"] if facts["commits"] else 0
     return f"At the end, {leads} and {_entries(committed)} committed."

@@ -21,7 +21,7 @@ class Draft:
         turns: the turning points, by event.
         situations: the sentences that hold from an event on, the most important first.
         link_faults: the sentences about faulty links that hold from an event on.
-        scene: the state after the latest event.
+        facts, scene: what is known after the latest event.
         error: the last that a topic has raised. A half-written class costs it a sentence, and the lab goes on.
     """
 

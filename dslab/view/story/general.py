@@ -71,7 +71,7 @@ def caption_turn(facts: Facts, event: Event, step: TurningPoint, wording: Wordin
 def tell_step(facts: Facts, event: Event, step: TurningPoint) -> Said:
     """Adds what a step sends. That it sends nothing, or no reply, is often why a run is stuck."""
     change = step.told[1] if changed_state(event) else ""
-    sent, sender = facts.sent_in.get(event.id, []), facts.sender(event)
+    sent, sender = facts.sent_in.get(event.id) or facts.sent_once_saved(event), facts.sender(event)
     targets: dict[str, dict[str, None]] = {}
     for record in sent:
         what = "a reply" if record.type == "ClientReply" else f"`{record.type}`"

@@ -18,7 +18,7 @@ def _task(facts: Facts, server: str, command: object) -> str:
     """Completes "its request", as in "to read `x`"."""
     words = facts.reading.trace.shown_as.get(server, ())
     text = shorten(as_written(command), LONGEST_COMMAND)
-    if text.isidentifier() and STORES.intersection(words) and "shop" not in words:
+    if text.isidentifier() and STORES.intersection(words) and "shop" not in words and _may_be_key(facts, server, text):
         return f"to read `{text}`"
     if "hash_ring" in words and re.fullmatch(r"#\d+", text):
         looks_up = "lookups" in facts.scene.nodes[server].fields
@@ -26,6 +26,13 @@ def _task(facts: Facts, server: str, command: object) -> str:
     if WITH_COMPARE_AND_SET.intersection(words) and (swap := re.fullmatch(r"(\w+):(\w+)>(\w+)", text)):
         return f"to set `{swap[1]}` to `{swap[3]}` if it is `{swap[2]}`"
     return f"`{text}`"
+
+
+def _may_be_key(facts: Facts, server: str, word: str) -> bool:
+    """A user's server may take a single word for a verb, so the word counts as a key only if the run writes to it."""
+    if server not in facts.wording.users_nodes:
+        return True
+    return any(str(action.get("command")).startswith(f"{word}=") for action in facts.reading.trace.schedule)
 
 
 def tell_request(facts: Facts, request: Event) -> Said:

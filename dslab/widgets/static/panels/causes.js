@@ -62,7 +62,7 @@ export function effectWords(trace, i) {
     if (!items.length) return `${node}’s log is truncated to index ${start}`;
     return `${node}’s log ${removed ? "is rewritten" : "grows"} to index ${start + items.length}`;
   }
-  for (const [field, words] of EFFECTS) {
+  for (const [field, words] of trace.spec.own_words?.includes(node) ? [] : EFFECTS) {
     const change = patch.find(([name]) => name === field);
     const said = change && words(node, change[1]);
     if (said) return said;

@@ -14,7 +14,7 @@ export function describeFrame(frame, store) {
   said.push(...nodes.map((node) => {
     const view = nodeView(node, frame, trace, spec);
     const commit = node.fields.commit_index;
-    const facts = [view.line || node.status, node.status !== "crashed" && view.term !== null && `${view.era} ${view.term}`,
+    const facts = [view.line || node.status, node.status !== "crashed" && !node.hasOwnWords && view.term !== null && `${view.era} ${view.term}`,
       node.fields.log && countText(node.fields.log.length, "log entry", "log entries"), commit > 0 && !store.asking && `${commit} committed`,
       valueSummary(view.values), spec.topology && `links to ${listText(spec.topology[node.id]) || "no server"}`];
     return `${node.id}: ${facts.filter(Boolean).join(", ")}.`;

@@ -12,6 +12,9 @@ export function logEntry(item) {
 /** What an entry's protocol calls a term. */
 export const entryEra = (entry) => (entry.epoch === undefined ? "term" : "epoch");
 
+/** An entry's term in words, such as "term 2". A node with its own words may call that number anything. */
+export const entryEraText = (node, entry) => `${node.hasOwnWords ? "marked" : entryEra(entry)} ${entry.term}`;
+
 /**
  * A command in a few characters, as `payload` in view/words.py writes it.
  * @param {any} command

@@ -179,8 +179,12 @@ export function markup(doc, text) {
   for (const match of String(text ?? "").matchAll(MARKUP)) {
     parts.push(text.slice(last, match.index));
     const isBallot = /^\.\p{L}/u.test(text.slice(match.index + match[0].length));      // rivals share its number
-    parts.push(match[1] ? roundel(doc, Number(match[1]), isBallot ? 0 : Number(match[1])) : h(doc, "code", { class: "ds-mono" }, match[2]));
+    const mark = match[1] ? roundel(doc, Number(match[1]), isBallot ? 0 : Number(match[1])) : h(doc, "code", { class: "ds-mono" }, match[2]);
     last = match.index + match[0].length;
+    // A line may break behind a roundel as behind a picture, so the punctuation that follows is tied to it.
+    const tail = match[1] ? /^[^\s`{]*/.exec(text.slice(last))[0] : "";
+    parts.push(tail ? h(doc, "span", { class: "ds-unbroken" }, mark, tail) : mark);
+    last += tail.length;
   }
   parts.push(String(text ?? "").slice(last));
   return parts.filter((part) => part !== "");

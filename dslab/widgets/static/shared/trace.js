@@ -293,7 +293,7 @@ function initialState(spec) {
     for (const id of spec[`${kind}s`] ?? []) {
       nodes.set(id, {
         id, kind, status: "up", statusSince: 0, fields: {}, timers: {}, skew: null, diskLost: false, changed: [],
-        before: {}, treason: null, state: {}, plain: isPlain(spec, id),
+        before: {}, treason: null, state: {}, plain: isPlain(spec, id), hasOwnWords: spec.own_words?.includes(id) ?? false,
       });
     }
   }

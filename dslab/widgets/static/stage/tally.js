@@ -1,7 +1,7 @@
 // The tally of a server that waits for a quorum: a seat for each server that it needs, and beside it who has refused.
 // dslab/view/tallies/ does the counting.
 
-import { s, setAttrs } from "../shared/format.js";
+import { countText, s, setAttrs } from "../shared/format.js";
 import { latestNewsUs } from "../time/pace.js";
 import { NODE, fix } from "./geometry.js";
 import { boldCaptionWidth, captionWidth } from "./labelboxes.js";
@@ -16,6 +16,7 @@ import { boldCaptionWidth, captionWidth } from "./labelboxes.js";
  * @property {"waiting" | "reached" | "lost"} status
  * @property {[server: string, reason: string][]} refusals
  * @property {string} text
+ * @property {{count: number, among: "old" | "new"}} [lacking] the servers that a joint configuration still needs
  */
 /** @typedef {Box & {kind: string, text: string}} TallyPiece */
 /** @typedef {Pick<Scene, "layout" | "views">} TallyScene */
@@ -64,19 +65,41 @@ export function tallyAt(trace, id, event, subject) {
 }
 
 /**
+ * Adds which majority is still missing while Raft changes its members. No single number says that, so the seats alone
+ * would look full.
+ * @param {Tally | null} tally
+ * @param {{voters?: string[], outgoing?: string[]}} [configuration] that of the tally's server
+ * @returns {Tally | null}
+ */
+export function withLackingMajority(tally, configuration) {
+  if (tally?.status !== "waiting" || !configuration?.outgoing?.length) return tally;
+  /** @param {string[]} members */
+  const lackOf = (members) =>
+    Math.floor(members.length / 2) + 1 - members.filter((id) => tally.counted.includes(id)).length;
+  const [ofOld, ofNew] = [lackOf(configuration.outgoing), lackOf(configuration.voters ?? [])];
+  const count = Math.max(ofOld, ofNew);
+  return count > 0 ? { ...tally, lacking: { count, among: ofOld >= ofNew ? "old" : "new" } } : tally;
+}
+
+/** @param {Tally["lacking"]} lacking */
+const lackingWords = ({ count, among }) => `needs ${countText(count, `more ${among} server`)}`;
+
+/**
  * A tally as a screen reader hears it.
  * @param {Tally} tally
  */
-export function spokenTally({ text, about, status, refusals }) {
+export function spokenTally({ text, about, status, refusals, lacking }) {
   const count = status === "lost" ? `lost ${about} with ${text}` : `for ${about}: ${text}`;
-  return [count, ...refusals.map(([server, reason]) => `no: ${server} ${reason}`)].join("; ");
+  const standing = lacking ? `${count}, ${lackingWords(lacking)}` : count;
+  return [standing, ...refusals.map(([server, reason]) => `no: ${server} ${reason}`)].join("; ");
 }
 
 /**
  * The words that may stand before the seats, from long to short.
  * @param {Tally} tally
  */
-function tallyTitles({ noun, about, need, status }) {
+function tallyTitles({ noun, about, need, status, lacking }) {
+  if (lacking) return [lackingWords(lacking), `needs ${lacking.count} ${lacking.among}`, noun];
   if (status === "lost") return [`lost ${about}`, "lost"];
   const what = noun === "copies" ? `copies of ${about}` : noun;
   return status === "waiting" && need > 1 ? [`needs ${need} ${what}`, `needs ${need} ${noun}`, noun] : [what, noun];
@@ -134,7 +157,8 @@ function tallySurroundings(id, { layout, views }, wordsOf, drawn) {
  * @returns {TallyPiece[]}
  */
 function seatPieces(tally, place, around, hasEmblem, isOnLanes) {
-  const { counted, need } = tally;
+  const { counted, lacking } = tally;
+  const need = lacking ? counted.length + lacking.count : tally.need;
   const h = isOnLanes ? LANE_SEAT_HEIGHT : SEAT.height;
   const y = -NODE.ring * place.scale - h - (isOnLanes ? 0 : 3);
   const { left, right } = roomBeside(place, around, isOnLanes ? y + h - 1 : y, y + h);

@@ -94,6 +94,8 @@ export interface FrameNode {
   fields: Record<string, any>;
   /** Its class declares nothing. */
   plain: boolean;
+  /** A user has written its caption, which takes the place of words such as "leader" and "term". */
+  hasOwnWords?: boolean;
 }
 
 export interface Point {

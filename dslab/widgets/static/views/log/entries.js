@@ -82,8 +82,8 @@ export function logMoments(trace, id, index, term) {
   return moments;
 }
 
-/** Why the entry is, or is not, committed: how many hold it and the rule in words. */
-export function commitNote(nodes, id, index, { stations = [], commitTerm = null, asking = false, quorums = {} } = {}) {
+/** Why the entry is, or is not, committed: how many hold it and, if the servers are known to follow Raft's rules, the rule in words. */
+export function commitNote(nodes, id, index, { stations = [], commitTerm = null, asking = false, quorums = {}, knowsRules = true } = {}) {
   const node = nodes.find((item) => item.id === id);
   const authority = authorityAt(nodes, index);
   const own = entryAt(node, index);
@@ -100,7 +100,7 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
   function noteWords() {
     if (!entry) return { title: `${id} has no entry ${index}.`, text: "" };
     if (!own) return { title: `${id} has no entry ${index}.`, text: `It is on ${k} of ${n} servers.` };
-    if (asking) return { title: `Entry ${index} is on ${k} of ${n} servers.`, text: "" };
+    if (asking || !knowsRules) return { title: `Entry ${index} is on ${k} of ${n} servers.`, text: "" };
     if (authority?.entry && !sameEntry(own, authority.entry)) return conflictWords();
     if (authority?.committed && authority.entry) return committedWords();
     return waitingWords();

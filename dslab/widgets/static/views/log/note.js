@@ -27,7 +27,8 @@ export function createCommitNote(ctx) {
   function wordsFor({ frame, nodes }, { id, index }) {
     const entry = entryAt(frame.nodes.get(id), index) ?? authorityAt(nodes, index)?.entry;
     const found = entry ? momentsOf(id, index, entry.term) : null;
-    const words = commitNote(nodes, id, index, { stations: store.branch?.stations, commitTerm: found?.commitTerm ?? null, asking: store.asking, quorums: ctx.spec.quorums });
+    const knowsRules = ![ctx.spec.users_nodes, ctx.spec.own_words].some((ids) => ids?.includes(id));
+    const words = commitNote(nodes, id, index, { stations: store.branch?.stations, commitTerm: found?.commitTerm ?? null, asking: store.asking, quorums: ctx.spec.quorums, knowsRules });
     const node = frame.nodes.get(id);
     const applied = !store.asking && entryAt(node, index) && node.fields.last_applied >= index;
     return { ...words, command: entry ? entryText(entry) : null, text: applied ? `${words.text} ${id} has applied it.` : words.text };

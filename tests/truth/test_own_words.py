@@ -1,0 +1,82 @@
+"""A protocol speaks in its own words, in a lab and in the texts that a notebook saves."""
+
+import re
+
+import pytest
+
+from dslab import Lab, at, pbft, raft, rpc, show_without
+from dslab.sim.shown_as import WORDS
+from dslab.view import read, storyboard
+from dslab.view.words import plain_text
+from tests.places import ROOT
+from tests.truth import viewstamped
+from tests.truth.attested import play
+
+# `leader=None` is a field of `ClientReply`, which the bare facts repeat.
+RAFTS_WORDS = re.compile(r"\b(elect\w*|leaders?(?!=)|terms?|candidates?|followers?|heartbeats?)\b", re.IGNORECASE)
+FAULTS = [
+    at(100, "pause", node="n1"),
+    at(400, "resume", node="n1"),
+    at(400, "request", command="x=1", to="n3"),
+    at(500, "crash", node="n2"),
+    at(520, "restart", node="n2"),
+    at(800, "crash", node="n3"),
+    at(820, "restart", node="n3", disk=False),
+    at(900, "partition", groups=[["n1"], ["n2", "n3"]]),
+    at(1300, "heal"),
+]
+
+
+def all_words(lab):
+    """Return every sentence of a lab, its legend, and its saved picture's texts."""
+    branch = lab._tree[lab.branch]
+    run, story = lab._runs.of(branch), lab._runs.describe(branch, {})[0]["story"]
+    board = lab._storyboard()
+    texts = [text for said in run.says.values() for text in said]
+    texts += [turn[part] for turn in story["turns"] for part in ("headline", "reason")]
+    texts += [situation for _, situation in story["situations"]]
+    texts += [text for entry in lab.spec["glossary"].values() for text in entry.values() if text != "heartbeat"]
+    return [*map(plain_text, texts), board.text, *re.findall(r">([^<]+)<", board.svg)]
+
+
+def viewstamped_lab(schedule):
+    return Lab(viewstamped.group(viewstamped.Longest), schedule=schedule, until=1500)
+
+
+@pytest.mark.parametrize("schedule", [viewstamped.LONG_BUT_OLD, FAULTS])
+def test_viewstamped_replication_has_views_and_a_primary_but_no_election(schedule):
+    words = all_words(viewstamped_lab(schedule))
+    assert [text for text in words if RAFTS_WORDS.search(text)] == []
+    assert {"n1 begins as “primary, view 0”.", "n2: primary, view 1", "n3: normal, view 1"} <= set(words)
+
+
+def test_a_crash_and_the_ending_quote_the_primarys_caption():
+    lab = viewstamped_lab([at(100, "crash", node="n1")])
+    assert "n1 (primary, view 0) crashes" in all_words(lab)
+    assert "At the end, n2 is “primary, view 1”" in lab._storyboard().text
+
+
+def test_the_browser_learns_which_nodes_have_their_own_words():
+    assert viewstamped_lab([]).spec["own_words"] == ["n1", "n2", "n3"]
+    assert "own_words" not in Lab(raft.cluster(3), until=10).spec
+
+
+def test_the_saved_text_of_pbft_has_a_primary_in_a_view():
+    text = show_without(pbft.theory.PROOF, "R10")._storyboard().text
+    assert "n2 is primary in view 1" in text
+    assert not RAFTS_WORDS.search(text)
+
+
+@pytest.mark.parametrize("stub", [rpc.protocol.ReadyStub, rpc.protocol.Stub])
+def test_a_stub_and_a_printer_are_no_servers(stub):
+    run = play(rpc.cluster(stub=stub), *rpc.cases.PRINT)
+    text = storyboard(read(run.trace), system=run.system).text
+    assert text.startswith("print service, 1 server, 1 client and 2 other nodes,")
+    assert "servers" not in text
+
+
+def test_the_manual_lists_what_each_view_reads():
+    manual = (ROOT / "dslab/docs/using-the-library.md").read_text("utf-8")
+    table = manual.partition("| word | attributes |")[2].partition("\n\n")[0]
+    rows = [re.findall(r"`(\w+)`", row) for row in table.splitlines()[2:]]
+    assert rows == [[name, *word.attributes.split()] for name, word in WORDS.items() if word.view or name == "election"]
