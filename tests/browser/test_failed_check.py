@@ -111,10 +111,25 @@ def test_a_saved_page_plays_from_the_wrong_decision_to_its_harm_and_then_again(p
     play = page.locator(".ds-play")
     play.click()
     expect(sentences).to_contain_text(failed.moment.link, timeout=30_000)
-    expect(sentences).to_contain_text("lacks entry 1")
+    expect(sentences).to_contain_text("n5 is leader in term 4")
     expect(play).to_have_accessible_name(re.compile("^(Play|Replay)"), timeout=30_000)
     play.click()
     expect(sentences).not_to_contain_text(failed.moment.link)
+
+
+@pytest.mark.own_page
+def test_the_banner_tells_of_a_stall_only_when_the_run_has_ended(page: Page, monkeypatch, tmp_path):
+    failed = fail(monkeypatch, "raft-vote")
+    failed_lab().export_html(path := tmp_path / "run.html")
+    page.goto(path.as_uri())
+    sentences = page.locator(".ds-chips")
+    play = page.locator(".ds-play")
+    play.click()
+    expect(sentences).to_contain_text("Breaks at 2.500 s")
+    expect(sentences).not_to_contain_text("has waited")
+    play.press("End")
+    expect(sentences).to_contain_text("At 2.500 s: c1 has waited 1900 ms")
+    expect(sentences).to_contain_text(failed.moment.link)
 
 
 def test_a_saved_page_does_not_give_the_line_away(monkeypatch, tmp_path):

@@ -114,6 +114,8 @@ test("a column of 370 px has six entries with their commands, or twelve with the
     const [few, more] = [6, 7].map((used) => logColumns(370, { letters, terms: true }, used, 2));
     assert.deepEqual([few.worded, few.fit, more.worded, more.fit], [true, 6, false, 12]);
   }
+  const behindSnapshot = logColumns(370, { letters: 3, terms: true }, 9, 2, 4);
+  assert.deepEqual([behindSnapshot.worded, behindSnapshot.fit], [true, 6]);
 });
 
 test("an open question hides what is committed, and the leader's indexes come only with a chosen entry", () => {

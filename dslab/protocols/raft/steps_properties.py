@@ -11,6 +11,8 @@ from typing import Any
 from dslab.sim import Violation, title, violation
 from dslab.sim.wording import listed
 
+from .properties import wrong_store
+
 
 @title("Who votes waits")
 def who_votes_waits(world):
@@ -292,7 +294,10 @@ def stores_follow_the_log(world):
         return None                                      # until it has caught up a restarted server may hold anything
     right = stores[highest]
     key = next(key for key in [*right, *server.store] if right.get(key) != server.store.get(key))
-    return violation(f"{server.id} holds {key}={server.store.get(key)} after index {highest}", nodes=[server.id],
+    applied = server.log[:highest]
+    requests = [(entry.client, entry.number) for entry in applied]
+    repeated = applied[-1] if requests and requests[-1] in requests[:-1] else None
+    return violation(wrong_store(server, key, right, repeated), nodes=[server.id],
                      index=highest, expected=f"{key}={right.get(key)}", found=f"{key}={server.store.get(key)}")
 
 
