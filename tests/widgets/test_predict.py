@@ -1,6 +1,7 @@
 """Changing an answer, the moment of the outcome, and the count of how often one was right."""
 
 from dslab import Lab, Prediction, show_reads
+from dslab.lessons.debugging import photos
 from dslab.protocols import ring
 
 
@@ -28,6 +29,17 @@ def test_an_answer_can_be_changed_until_the_run_has_gone_on():
 def test_an_outcome_stays_when_the_cursor_goes_back():
     lab = answered("?", "a", None)
     lab.seek(0)
+    assert lab.feedback["shown"]
+
+
+def test_the_moment_of_the_outcome_stays_when_play_extends_the_run():
+    schedule = [photos.upload(0, "c1", "cat")]
+    lab = Lab(photos.cluster(clients=1), schedule=schedule, until=800, predict=question(reveal=700))
+    lab.answer("a", 1)
+    last_event_us = lab.feedback["at_us"]
+    lab._extend(lab.branch, 2_800_000)
+    lab.seek(last_event_us / 1000)
+    assert last_event_us < 700_000
     assert lab.feedback["shown"]
 
 

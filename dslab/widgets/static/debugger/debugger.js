@@ -77,7 +77,9 @@ export function createDebuggerView(ctx) {
     const { sentence, places } = spec.hint;
     const placeButton = (place, i) => button("link", { key: `place ${i}`, disabled: Boolean(ctx.noKernel), onclick: () => navigation.showPlace(place) }, codePlaceText(place));
     const why = button("link", { key: "why", "aria-expanded": String(explaining), onclick: () => { explaining = !explaining; draw(); } }, "What the run shows");
-    return [h(doc, "b", {}, "Your code in this step:"), ...places.map(placeButton),
+    // The places belong to the step at which the lab opened, so they say so once the reader has moved elsewhere.
+    const isHere = !state.shown || places.some(({ event }) => event === null || event === state.shown.event);
+    return [h(doc, "b", {}, `Your code in ${isHere ? "this step" : `event ${places[0].event + 1}`}:`), ...places.map(placeButton),
       sentence && why, explaining && h(doc, "span", { tabindex: 0 }, markup(doc, sentence))].filter(Boolean);
   }
 
