@@ -58,8 +58,8 @@ show_source(Truncating.append)
 #
 # Any such schedule earns 7 points, and one with at most three actions earns all 10. The shortest we know of has two.
 #
-# To add a fault, click a server or a message, or open the *Links* tab. For several actions at the same moment, press
-# *Step* (to the right of play) first, so that the lab stays paused.
+# To add a fault, click a server or a message, or open the *Links* tab. Send your request first, at the moment when the
+# lab opens. After that, press *Step* (to the right of play) before you add a fault, so that the lab stays paused.
 #
 # 1. Press *Request* and *Send* to write a value at the leader, n1. Watch the client get its reply.
 # 2. Press *Start over* and repeat step 1, but add faults until a property is violated. For example, you can click a
@@ -68,8 +68,8 @@ show_source(Truncating.append)
 #
 # <details><summary>When should the request arrive?</summary>
 #
-# A follower has to acknowledge an entry and then receive an older message. Try a request that reaches n1 just after it
-# has sent a heartbeat, as it does at 426 ms.
+# A follower has to acknowledge an entry and then receive an older message, so the request must reach n1 just after it
+# has sent a heartbeat. n1 sends one at 426 ms, and the lab opens at 420 ms, which is the right moment for the request.
 #
 # </details>
 #
@@ -81,7 +81,7 @@ show_source(Truncating.append)
 # </details>
 
 # %% name="raft-break-it-lab" tags=["play"] done=["did('request' where value != none) then answered()", "violated()", ""] targets=["*Request*", "*Start over*", ""]
-lab = Lab(raft.cluster(3, server=Truncating), seed=7, start=400, tabs=["Log", "Links"], title="Break it")
+lab = Lab(raft.cluster(3, server=Truncating), seed=7, start=420, tabs=["Log", "Links"], title="Break it")
 lab
 
 # %% name="raft-break-it-exercise" tags=["exercise"] points=10 learned="A follower that deletes too much can lose a committed entry."

@@ -46,7 +46,7 @@ CASES = {
 GESTURES = {
     "raft-break-it-lab": [
         "Request; Send",
-        "watch; Start over; click n3 as a server; Crash; watch until 420; Request; Send; watch until 500; "
+        "watch; Start over; Request; Send; click n3 as a server; Crash; watch until 500; "
         "click n1; Crash; click n3 as a server; Restart",
         BY_HAND,
     ],

@@ -18,10 +18,13 @@ export function nameOf({ model }) {
 
 /** @returns {Promise<Originals | undefined>} from the notebook's folder, or the nearest one above it that has the file */
 export async function readOriginals({ serviceManager: { contents } }, panel) {
-  const folders = panel.context.path.split("/");
-  while (folders.pop()) {
+  const names = panel.context.path.split("/");
+  const folders = names.map((_, depth) => names.slice(0, depth)).reverse();
+  // A workshop lies one folder below the course's. Asking there first spares the server's log a 404 for each one.
+  if (names.at(-2) === "workshops") folders.splice(0, 2, folders[1], folders[0]);
+  for (const folder of folders) {
     try {
-      const { content } = await contents.get([...folders, FILE].join("/"), { type: "file", format: "text", content: true });
+      const { content } = await contents.get([...folder, FILE].join("/"), { type: "file", format: "text", content: true });
       const originals = JSON.parse(content);
       if (Array.isArray(originals[nameOf(panel)])) return originals;
     } catch { /* it is not in this folder */ }

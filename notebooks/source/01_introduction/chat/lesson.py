@@ -490,4 +490,4 @@ show_without(chat.theory.PROOF, "R3")
 # - Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978), up to the end of the section
 #   "Anomalous Behavior".
 # - van Steen and Tanenbaum, "Distributed Systems", 4th edition, §5.2.1.
-# - In [a later lesson](workshops/clocks.ipynb), you will build a chat that never shows an answer without its question.
+# - In part 1.8, which is elective, you build a chat that never shows an answer without its question.
