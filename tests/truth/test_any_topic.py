@@ -168,3 +168,20 @@ def test_a_message_that_is_resent_with_another_number_is_not_said_to_be_given_up
 def test_a_users_client_is_not_said_to_ask_a_server_to_which_it_sends_nothing():
     sentences = told(System(Retries, nodes=2, clients=1, client=Patient), at(1, "request", command="go", to="n2"))
     assert "c1 begins the operation go. It sends ClientRequest to n1." in sentences
+
+
+def violations(system, case):
+    lab = Lab(system, seed=case.seed, schedule=case.schedule, until=min(case.until, 700))
+    return [violation.text for _, violation in lab._run(lab.branch).violations]
+
+
+def test_a_leader_with_another_entry_is_not_said_to_lack_one():
+    system = raft.snapshots.cluster(3, server=raft.snapshots_variants.TrimsAfterwards, clients=5, snapshot_after=4)
+    text = "n1 is leader in term 2 but has `c=1` at index 5 instead of `e=1`, which was committed in term 1"
+    assert text in violations(system, raft.snapshots_cases.BETWEEN_TWO_WRITES)
+
+
+def test_a_wrong_store_names_the_request_that_ran_twice():
+    system = raft.snapshots.cluster(3, clients=4, captures=("store",))
+    text = "n2 has run c1's request x=1 twice, so its store holds x=1 instead of x=2"
+    assert text in violations(system, raft.snapshots_cases.ASKED_TWICE)

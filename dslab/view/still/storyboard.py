@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from dslab.sim import System
 from dslab.sim.properties import Violation
 from dslab.sim.wording import listed
-from dslab.view.captions import Wording, node_wording, wording
+from dslab.view.captions import Wording, wording
 from dslab.view.charts.drawing import valid_xml
 from dslab.view.charts.marks import note as note_mark
 from dslab.view.charts.marks import wrapped
@@ -74,11 +74,11 @@ def storyboard(
     note = f"{verdict} {note}".strip()
     if run := interleaving(reading):
         return _of_threads(run, title, also, note, asking, verdict)
-    facts, says = facts or survey(reading), says or narrate_with_story(reading, system and node_wording(system))[0]
-    frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
-    *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
     declared = wording(reading.trace, system)
     declared.quorums = quorums or {}
+    facts, says = facts or survey(reading), says or narrate_with_story(reading, declared)[0]
+    frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
+    *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
     captions = [_caption(facts, says, event, scene, declared) for event, scene in zip(frames, scenes, strict=True)]
     if asking:
         captions = [Said((fact, "")) for fact, _ in captions]
