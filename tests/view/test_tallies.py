@@ -13,6 +13,7 @@ from dslab.view.lanes import pack_lanes, still
 from dslab.view.scene import changed_state, scenes
 from dslab.view.tallies import tallies_of
 from dslab.widgets.quorums import quorums_of
+from tests.truth import raft_nodes
 
 SEEDS = range(12)
 
@@ -232,3 +233,69 @@ def test_the_lanes_tell_a_split_vote():
     notes = [" ".join(mark["lines"]) for mark in marks if mark["kind"] == "note" and mark["node"] == "n1"]
     assert notes[-3:] == ["1 vote (n1), needs 2", "no: n2 voted for itself", "no: n3 voted for itself"]
     assert "n1's tally shows “no: n2 voted for itself”" in still(trace, declared).text
+
+
+def test_a_tally_counts_only_the_votes_that_have_arrived():
+    crashes = [at(0, "crash", node=name) for name in ("n3", "n4", "n5")]
+    _, tallies = shown(raft.cluster(5, server=raft_nodes.RepliesTwice), 7, crashes, until=300)
+    assert [(len(counted), need) for _, _, counted, need in decisions(tallies)] == [(2, None)]
+
+    class CountsRefusals(raft_nodes.RefusesAll):
+        def on_vote(self, sender, m):
+            super().on_vote(sender, raft.Vote(m.term, True))
+
+    _, tallies = shown(raft.cluster(3, server=CountsRefusals), 7, [], until=300)
+    assert decisions(tallies) == [("n1", "votes", ["n1"], None)]
+
+
+def test_a_refusal_is_not_explained_by_a_vote_that_was_never_sent():
+    class BlamesN2(raft.Server):
+        def on_request_vote(self, sender, m):
+            self.adopt(m.term)
+            self.voted_for = "n2"
+            self.send(sender, raft.Vote(self.term, False))
+
+    _, tallies = shown(raft.cluster(3, server=BlamesN2), 7, [], until=300)
+    assert {refusal.reason for _, tally in tallies for refusal in tally.refusals} == {"refused"}
+
+
+def test_a_tally_counts_no_copy_that_a_follower_has_never_stored():
+    write = [at(300, "request", command="x=1", to="n1")]
+    _, tallies = shown(raft.cluster(3, server=raft_nodes.StoresNothing), 7, write, until=400)
+    assert decisions(tallies)[1:] == [("n1", "copies", ["n1"], None)]
+
+
+def test_a_tally_counts_the_promises_that_have_arrived():
+    class ListsTheAwaited(paxos.Proposer):
+        def ask(self, m):
+            self.promises = dict.fromkeys(self.acceptors)
+            super().ask(m)
+
+        def on_promise(self, sender, m):
+            self.promises.pop(sender, None)
+
+    _, tallies = shown(paxos.cluster(proposers=1, acceptors=3, proposer=ListsTheAwaited), 1, [], until=400)
+    assert [len(tally.counted) for _, tally in tallies][:4] == [0, 1, 2, 3]
+
+
+def test_a_tally_counts_no_prepare_that_has_not_arrived():
+    class Presumes(pbft.Replica):
+        def is_prepared(self, slot):
+            slot["prepares"].update(dict.fromkeys(self.peers, slot["digest"]))
+            return super().is_prepared(slot)
+
+    schedule = [at(0, "crash", node="n4"), at(10, "request", command="x=1")]
+    _, tallies = shown(pbft.cluster(4, server=Presumes), 1, schedule, until=200)
+    assert decisions(tallies)
+    assert not any("n4" in tally.counted for _, tally in tallies)
+
+
+def test_a_tally_counts_no_acknowledgement_that_has_not_arrived():
+    class Presumes(quorum.Replica):
+        def finish(self, name):
+            self.writes[name]["acks"] = [self.id, *self.peers]
+            super().finish(name)
+
+    schedule = [at(0, "crash", node="n3"), at(10, "request", command="x=1", to="n1")]
+    _, tallies = shown(quorum.cluster(3, server=Presumes), 1, schedule, until=200)
+    assert decisions(tallies) == [("n1", "acks", ["n1", "n2"], 2)]

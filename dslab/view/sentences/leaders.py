@@ -6,12 +6,14 @@ from dslab.sim import Event
 from dslab.sim.topology import covers
 from dslab.sim.wording import listed
 
-from ..scene import LEADING, STANDING, STATUS, WORLD, NodeScene, Scene, changed_state, counter_of, term_of
-from ..words import payload
+from ..entries import entry_term, entry_text
+from ..scene import ASKING, LEADING, STANDING, STATUS, WORLD, NodeScene, Scene, changed_state, counter_of, term_of
+from ..words import Attested
 from .faults import uses_majorities
 from .teller import Facts, Teller, is_majority
 
 LEADERSHIP = frozenset({"role", "term", "ballot", "leader", "successor", "configuration"})
+ROLES = (*LEADING, *STANDING, *ASKING, "follower")
 
 
 class Leaders(Teller):
@@ -19,6 +21,7 @@ class Leaders(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
+        self.is_course = facts.wording.users_nodes.isdisjoint(nodes)
         self.outdated = True
         self.situation: str | None = None
         self.working: NodeScene | None = None  # the only leader, if it reaches a majority
@@ -46,9 +49,15 @@ class Leaders(Teller):
         if self.outdated:
             self.outdated, self.working = False, None
             self.situation = self._leadership()
-        if self.working and (backlog := _backlog(self.scene, self.working)):
-            return backlog
-        return self.situation
+            if self.situation and self._is_plain():
+                self.situation = Attested(self.situation)
+        backlog = self.working and _backlog(self.scene, self.working, self.is_course)
+        return backlog if backlog and self.may_say(backlog) else self.situation
+
+    def _is_plain(self) -> bool:
+        """Whether the roles and the network alone bear a situation out. An unknown role might mean "leader"."""
+        servers = [self.scene.nodes[name] for name in self.nodes if self.scene.is_up(name)]
+        return not self.scene.configuration and all(server.role in ROLES for server in servers)
 
     def _leadership(self) -> str | None:
         scene, leaders = self.scene, self.scene.leaders()
@@ -81,7 +90,8 @@ class Leaders(Teller):
                 return f"{why}, so no server can reach a majority. There is no leader."
             return "There is no leader, and no server can reach a majority."
         if self.failed_elections >= 3:
-            return "There is no leader, because candidates keep timing out before they win."
+            link = "because" if self.is_course else "and"
+            return f"There is no leader, {link} candidates keep timing out before they win."
         return f"{why}, and there is no leader." if why else "There is no leader."
 
     def _rivals(self, new: NodeScene, old: NodeScene) -> str:
@@ -137,19 +147,22 @@ def _stuck_change(scene: Scene, leader: NodeScene) -> str | None:
     return None
 
 
-def _backlog(scene: Scene, leader: NodeScene) -> str | None:
+def _backlog(scene: Scene, leader: NodeScene, is_course: bool) -> str | None:
     """Says what a leader has not finished, other than the usual wait for copies."""
     members = leader.fields.get("configuration")
     if isinstance(members, dict) and members.get("outgoing"):
         return f"{leader.id} is leader in a joint configuration of the old and new members."
     entry = leader.entry_at(leader.committed + 1)
-    if "commit_index" in leader.fields and 0 < term_of(entry) < leader.term:
-        what = f"`{payload(entry)}` from an earlier term"
+    if "commit_index" in leader.fields and 0 < entry_term(entry) < leader.term:
+        what = f"`{entry_text(entry)}` from an earlier term"
         holders = scene.holders(leader.committed + 1, entry)
-        if any(scene.nodes[name].committed > leader.committed for name in holders):
+        # A user's server may have committed an entry too early, so its commit index proves nothing.
+        if is_course and any(scene.nodes[name].committed > leader.committed for name in holders):
             return f"{leader.id} has {what}, but does not know yet that it is committed."
         if is_majority(len(holders), scene):
-            return f"A majority holds {what}, but {leader.id} has not committed it yet."
+            return Attested(f"A majority holds {what}, but {leader.id} has not committed it yet.")
+        if not is_course:
+            return Attested(f"{leader.id} is leader, and has not committed {what} yet.")
         if leader.base:  # a log that does not fit its snapshot repeats commands that are committed
             return f"{leader.id} is leader, and has not committed its entry {leader.committed + 1} yet."
         return f"{leader.id} is leader, and {what} is not committed yet."

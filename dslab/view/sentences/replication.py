@@ -6,22 +6,47 @@ from typing import Any, NamedTuple
 
 from dslab.sim import Event
 
-from ..scene import LEADING, NodeScene, Scene, changed_state, index_of, term_of
-from ..words import Kind, Said, counted, number_word, payload, say, span
+from ..entries import Commits, common_prefix, entry_term, entry_text
+from ..scene import LEADING, NodeScene, Scene, changed_state, index_of
+from ..words import Kind, Said, attest, counted, number_word, say, span
 from .teller import Facts, Teller, turning, voters_word
+from .voting import in_term
 
 
-class Replication(Teller):
+class LogTeller(Teller):
+    """A teller that knows what has been committed. `is_course` says that all its servers run the course's code."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.is_course = facts.wording.users_nodes.isdisjoint(nodes)
+        self.commits = Commits()
+
+    def tell_event(self, event: Event) -> Said | None:
+        if event.patch and event.node in self.nodes and not {"log", "commit_index"}.isdisjoint(changed_state(event)):
+            self.commits.follow(event, self.scene.nodes[event.node])
+        return None
+
+    def shows_commits(self) -> bool:
+        """Whether every server shows its commit index. Otherwise nothing can be called uncommitted."""
+        servers = (self.scene.nodes[name] for name in self.nodes)
+        return all("commit_index" in server.fields for server in servers if "log" in server.fields)
+
+    def sender_with(self, event: Event, index: int, entry: Any) -> str | None:
+        """Returns the sender of the event's message if it holds this entry."""
+        sender = self.facts.sender(event)
+        return sender if sender and entry is not None and self.scene.nodes[sender].entry_at(index) == entry else None
+
+
+class Replication(LogTeller):
     """Tells changes of logs and commit indexes."""
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.committed: list[Any] = []      # the entries that were ever committed, as they stood then
-        self.rivals: list[tuple[int, Any]] = []     # other entries that a server has committed at the same indexes
         self.first_index: dict[str, int] = {}       # where each client's request was first committed
 
     def tell_event(self, event: Event) -> Said | None:
         """Tells a snapshot that arrives too late to be of use."""
+        super().tell_event(event)
         if event.kind != "deliver" or event.node not in self.nodes:
             return None
         got = self.reading.messages[event.message or 0]
@@ -55,24 +80,24 @@ class Replication(Teller):
         index, entry, several = base + len(log), log[-1], len(log) > same + 1
         first = base + same + 1
         if node.role in LEADING:
-            what = f"entries {span(first, index)}" if several else f"`{payload(entry)}` at index {index}"
-            return say((f"{node.id} appends {what}", f"{node.id} appends entry {index}"),
-                       self._needs(node.id, f"Entry {index}" if several else "It"))
-        term = f" of term {{term:{term_of(entry)}}}" if term_of(entry) else ""
+            what = f"entries {span(first, index)}" if several else f"`{entry_text(entry)}` at index {index}"
+            return attest((f"{node.id} appends {what}", f"{node.id} appends entry {index}"),
+                          self._needs(node.id, f"Entry {index}" if several else "It"))
+        term = in_term(entry_term(entry), "of")
         what = f"entries {span(first, index)}" if several else f"entry {index}{term}"
         reason = self._how_safe(node, index, entry, f"entry {index}" if several else "it")
-        return say(f"{node.id} appends {what}", reason)
+        return attest(f"{node.id} appends {what}", reason)
 
     def _compacts(self, event: Event, node: NodeScene) -> Said:
         """A snapshot takes the place of the beginning of the log: one of its own, or another server's."""
         left = counted(len(node.log), "entry", "entries")
-        self.committed += [None] * (node.base - len(self.committed))
+        has_log = "log" in node.fields
         sender = self.facts.sender(event)
         if sender:
             return say(f"{node.id} installs {sender}'s snapshot up to entry {node.base}",
-                       f"Its log has {left} after the snapshot.")
+                       f"Its log has {left} after the snapshot." if has_log else "")
         headline = (f"{node.id} compacts entries 1 to {node.base} into a snapshot", f"{node.id} takes a snapshot")
-        said = say(headline, f"They are committed and applied. The log keeps {left}.")
+        said = say(headline, "They are committed and applied." + (f" The log keeps {left}." if has_log else ""))
         return turning(said, "takes snapshot", why=True)
 
     def _needs(self, leader: str, entry: str) -> str:
@@ -97,7 +122,7 @@ class Replication(Teller):
             return f"Committing {called} takes majorities of both the old and the new servers."
         if not copies.is_majority:
             return f"{copies}. That is not a majority."
-        if 0 < term_of(entry) < node.term and index > len(self.committed):
+        if 0 < entry_term(entry) < node.term and index > self.commits.highest and self.shows_commits():
             # section 5.4.2 of the Raft paper: counting copies commits entries of the current term only
             return f"A majority holds {called}, but as an old-term entry it is not yet safe."
         return copies.enough()
@@ -106,20 +131,22 @@ class Replication(Teller):
         before = old["log"]
         several, base = len(before) > same + 1, node.base
         gone = f"entries {span(base + same + 1, base + len(before))}" if several else f"entry {base + same + 1}"
-        term = term_of(before[same])
-        of_term = f" of term {{term:{term}}}" if term and not several else ""
-        headline = f"{node.id} discards {gone}{of_term}"
-        first = self.committed[base + same] if 0 <= base + same < len(self.committed) else None
-        believed = base + same < index_of(old.get("commit_index"))
-        they, sender = "They were" if several else "It was", self.facts.sender(event)
-        reason = f"{they} never committed."
-        if (believed and first not in (None, before[same])) or (base + same + 1, before[same]) in self.rivals:
-            reason = f"Entry {base + same + 1} had wrongly been treated as committed."
-        elif believed or before[same] == first:
-            reason = f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, so this violates safety."
-        elif sender and len(node.log) > same:
+        of_term = "" if several else in_term(entry_term(before[same]), "of")
+        lost = list(enumerate(before[same:], base + same + 1))
+        committed = [(index, entry) for index, entry in lost if self.commits.includes(index, entry)]
+        they = "They were" if several else "It was"
+        sender = self.sender_with(event, base + same + 1, node.entry_at(base + same + 1))
+        if committed and committed[0] in self.commits.rivals:
+            reason = f"Entry {committed[0][0]} had wrongly been treated as committed."
+        elif committed:
+            reason = f"{f'Entry {committed[0][0]}' if several else 'It'} had been committed, so this violates safety."
+        elif not self.shows_commits():
+            reason = f"{sender} has a different entry at that index." if sender else ""
+        elif sender:
             reason = f"{they} never committed, and {sender} has a different entry at that index."
-        return say(headline, reason, Kind.DISCARD)
+        else:
+            reason = f"{they} never committed."
+        return attest(f"{node.id} discards {gone}{of_term}", reason, Kind.DISCARD)
 
     def _commits(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         index, before = node.committed, index_of(old.get("commit_index"))
@@ -128,24 +155,35 @@ class Replication(Teller):
         several = index > before + 1
         what = f"entries {span(before + 1, index)}" if several else f"entry {index}"
         entry = node.entry_at(index)
-        for new in range(len(self.committed) + 1, min(index, node.last_index) + 1):
-            self.committed.append(node.entry_at(new))
-            if request := _request(self.committed[-1]):
-                self.first_index.setdefault(request, new)
         own = range(max(before, node.base) + 1, min(index, node.last_index) + 1)
-        differing = [place for place in own if self.committed[place - 1] not in (None, node.entry_at(place))]
-        self.rivals += [(place, node.entry_at(place)) for place in differing]
+        for place in own:
+            if request := _request(node.entry_at(place)):
+                self.first_index.setdefault(request, place)
+        if entry is None and "log" in node.fields and index > node.last_index:
+            return attest(f"{node.id} sets its commit index to {index}", f"Its log ends at index {node.last_index}.")
         if node.role in LEADING:
-            headline = (f"{node.id} commits {what} in term {{term:{node.term}}}", f"{node.id} commits {what}")
-            return say(headline, self._why_safe(event, node, index, entry, f"entry {index}" if several else "it"))
-        if differing:
-            return say(f"{node.id} treats {what} as committed",
-                       f"A different entry had already been committed at index {differing[0]}.")
-        source = node.fields.get("leader") or "Another server"
+            headline = (f"{node.id} commits {what}{in_term(node.term)}", f"{node.id} commits {what}")
+            called = f"entry {index}" if several else "it"
+            return attest(headline, "" if entry is None else self._why_safe(event, node, index, entry, called))
+        treats = f"{node.id} treats {what} as committed"
+        if differing := [place for place in own if self.commits.first[place] != node.entry_at(place)]:
+            return attest(treats, f"A different entry had already been committed at index {differing[0]}.")
+        if entry is not None and index > self.commits.highest_before:
+            return attest(treats, f"No server had committed entry {index} before.")
         applied = entry is not None and node.fields.get("last_applied") == index
         now = self._applies(node, index, entry, several) if applied else ""
         learns = f"{node.id} learns that {what} {'are' if several else 'is'} committed"
-        return say(learns, f"{source} has sent its commit index.{now}")
+        return attest(learns, self._source_of_commit(event, index) + now)
+
+    def _source_of_commit(self, event: Event, index: int) -> str:
+        got = self.facts.got(event)
+        if got is None:
+            return "Its timer expired."
+        if index_of(got.fields.get("commit_index")) >= index:
+            return f"{got.source} has sent its commit index."
+        if self.scene.nodes[got.source].committed >= index:
+            return f"It has just heard from {got.source}, which has committed entry {index}."
+        return f"It has just received a message from {got.source}."
 
     def _applies(self, node: NodeScene, index: int, entry: Any, several: bool) -> str:
         """Says what a follower has done with an entry, as far as its store shows it."""
@@ -155,23 +193,26 @@ class Replication(Teller):
         lacks_value = bool(is_write) and key.isidentifier() and isinstance(store, dict) and str(store.get(key)) != value
         request = _request(entry)
         if request and self.first_index.get(request, index) < index:
-            return f" {node.id} skips `{payload(entry)}` as a retry." if lacks_value else ""
+            return f" {node.id} skips `{entry_text(entry)}` as a retry." if lacks_value and self.is_course else ""
         if lacks_value:
             return ""
-        return f" {node.id} now applies {'them, up to ' if several else ''}`{payload(entry)}`."
+        return f" {node.id} now applies {'them, up to ' if several else ''}`{entry_text(entry)}`."
 
     def _why_safe(self, event: Event, node: NodeScene, index: int, entry: Any, called: str) -> str:
         copies = count_copies(self.scene, node, index, entry)._replace(called=called)
-        if self._changing():
+        if self._changing() and self.is_course:
             return f"A majority of the old servers and a majority of the new ones hold {called}."
         if not copies.is_majority:
             return f"Only {str(copies).lower()}, so a later leader may lack it."
-        if 0 < term_of(entry) < node.term:
-            subject = called.capitalize()
-            return f"{subject} is from old term {{term:{term_of(entry)}}}, so a later leader may still erase it."
+        was_committed = index <= self.commits.highest_before and self.commits.first[index] == entry
+        if 0 < entry_term(entry) < node.term and copies.held < copies.total and not was_committed:
+            is_old = f"{called.capitalize()} is from old term {{term:{entry_term(entry)}}}"
+            risk = "a later leader may still erase it" if self.is_course else "a majority does not make it safe"
+            return f"{is_old}, so {risk}."
         leaders = self.facts.new_leaders.items()
         later = [leader for when, leader in leaders if when > event.id or leader.term > node.term]
-        if any(index > leader.base and leader.entry_at(index) != entry for leader in later):
+        is_lost = any(index > leader.base and leader.entry_at(index) != entry for leader in later)
+        if is_lost or self._changing() or not 0 < entry_term(entry) == node.term:
             return copies.enough()
         return f"{copies}, so every later leader must keep it."
 
@@ -181,14 +222,6 @@ def _request(entry: Any) -> str | None:
     if not isinstance(entry, dict) or not entry.get("client") or not index_of(entry.get("number")):
         return None
     return repr((entry["client"], entry["number"], entry.get("command")))
-
-
-def common_prefix(event: Event, before: list[Any], log: list[Any]) -> int:
-    """Counts the first entries that have stayed the same in an event that changed a log."""
-    same: int = min(change[1] if len(change) > 2 else 0 for change in event.patch if change[0] == "log")
-    while same < min(len(before), len(log)) and before[same] == log[same]:
-        same += 1
-    return same
 
 
 class Copies(NamedTuple):

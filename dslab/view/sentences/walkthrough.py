@@ -4,19 +4,39 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
+from ..votes import is_request
 from ..words import Kind, Said, say
 from .log_turns import list_commands
 from .teller import Teller, term_words, turning
+from .voting import grants
+
+ATTRIBUTES = frozenset({"role", "term", "voted_for", "votes", "log", "last_applied"})  # that every sentence assumes
 
 
 class Walkthrough(Teller):
     """Tells each vote, append, acknowledgement and apply. `LogTurns` tells the leader's commits."""
 
+    def tell_event(self, event: Event) -> Said | None:
+        """Tells a refusal by a server that has already voted. That changes nothing, so no other teller notices it."""
+        request = self.facts.got(event)
+        if not is_request(request) or request.target not in self.nodes or changed_state(event):
+            return None
+        node = self.scene.nodes[request.target]
+        vote = node.fields.get("voted_for")
+        if vote is None or node.term != request.fields["term"] or grants(self.facts, event) is not False:
+            return None
+        choice = "itself" if vote == node.id else vote
+        said = say(
+            f"{node.id} refuses to vote for {request.source}",
+            f"It has already voted for {choice} in {term_words(node)}.",
+        )
+        return turning(said, "refuses", said[0], node.term, why=True, times=10)
+
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said is None or event.kind not in ("deliver", "timer") or event.node not in self.nodes:
             return None
         node, changed = self.scene.nodes[event.node], changed_state(event)
-        if "log" not in node.fields:
+        if not node.fields.keys() >= ATTRIBUTES:
             return None
         if "log" in changed or "last_applied" in changed:
             said = self._replicates(node)

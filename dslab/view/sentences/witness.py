@@ -7,10 +7,10 @@ from collections.abc import Collection
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
+from ..entries import common_prefix, entry_text
 from ..gloss import message_name
 from ..scene import NodeScene, changed_state
-from ..words import Basis, Said, as_written, counted, payload, say, span, timer_names
-from .replication import common_prefix
+from ..words import Basis, Said, as_written, counted, say, span, timer_names
 from .teller import Facts, term_words
 
 _MOST_NAMED = 3  # receivers
@@ -66,7 +66,7 @@ def _changed_log(facts: Facts, event: Event, node: NodeScene) -> tuple[str, ...]
     if len(entries) > 1:
         return (f"{node.id} {verb} entries {span(first, first + len(entries) - 1)}",)
     if entries:
-        return f"{node.id} {verb} `{payload(entries[0])}` at index {first}", f"{node.id} {verb} entry {first}"
+        return f"{node.id} {verb} `{entry_text(entries[0])}` at index {first}", f"{node.id} {verb} entry {first}"
     return ()
 
 

@@ -3,9 +3,9 @@
 The lanes write a tally as a note, and static/stage/tally.js draws it as a row of seats above its server.
 This module follows a run, and asks the counters that each server's `shown_as` selects.
 
-A tally depends only on the past. Its names come from the server's own state, so it is true of faulty code too. The one
-exception is the reply that completes a quorum, because a server may clear its count in that very step. The number
-needed is the server's own `quorum`, and is left out as soon as the server acts against that number.
+A tally depends only on the past. It must be true of any code, so it names another server only if a reply from that
+server has really arrived, and gives the reason for a refusal only if the messages bear it out. The number needed is
+the server's own `quorum`, and is left out as soon as the server acts against that number.
 
 Example:
     >>> from dslab import raft, simulate
@@ -16,11 +16,14 @@ Example:
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 
 from dslab.sim import Event, MessageRecord
 
 from ..scene import Reading, Scene, changed_state, scenes
-from .counters import Votes, count_ballots, count_copies, count_operations, count_phases
+from ..votes import Votes, is_vote
+from .counters import count_ballots, count_copies, count_operations, count_phases, count_votes
+from .replies import Replies
 from .tally import Change, Fields, Tally
 
 COUNTING_WORDS = frozenset({"election", "log", "ballots", "agreement", "quorum"})
@@ -36,8 +39,9 @@ class Tallies:
         self._waiting: dict[str, Tally] = {}
         self._doubted: set[tuple[str, str]] = set()  # servers, and the nouns whose quorum they have ignored
         self._votes = Votes(messages)
+        self._replies = Replies()
         self._counters: dict[str, Callable[[Change], Iterable[Tally]]] = {
-            "election": self._votes.count,
+            "election": partial(count_votes, self._votes),
             "log": count_copies,
             "ballots": count_ballots,
             "agreement": count_phases,
@@ -53,10 +57,12 @@ class Tallies:
         if node is None or COUNTING_WORDS.isdisjoint(node.shown_as):
             return None
         got = self._messages[event.message] if event.kind == "deliver" and event.message is not None else None
-        self._votes.follow(event, node, got)
-        # Most events are heartbeats, which only set a timer. A refusal counts although it changes no state.
+        self._replies.follow(event, node, got)
+        if "election" in node.shown_as:
+            self._votes.follow(event, scene, got)
+        # Most events are heartbeats, which only set a timer. A reply counts even if it changes no state.
         is_routine = event.kind in ("deliver", "timer") and node.status == "up" and not changed_state(event)
-        if is_routine and not (got and got.id in self._votes.answered):
+        if is_routine and not is_vote(got) and not (got and "ballot" in got.fields):
             return None
         old = self._fields.get(node.id, {})
         # The scene changes lists in place. A log is too long to copy, and no tally reads an old one.
@@ -66,7 +72,7 @@ class Tallies:
         waited = self._waiting.pop(node.id, None)
         if node.status in ("crashed", "absent") or node.traitor:
             return [] if event.kind in ("crash", "leave", "turn_traitor") else None
-        change = Change(node, old, got, waited, self._quorums.get(node.id), scene)
+        change = Change(node, old, got, waited, self._quorums.get(node.id), scene, self._replies)
         counters = [count for word, count in self._counters.items() if word in node.shown_as]
         found = [self._checked(node.id, tally) for count in counters for tally in count(change)]
         if found and found[-1].status == "waiting":

@@ -5,6 +5,7 @@ from typing import Any, Literal, NamedTuple
 from dslab.sim import MessageRecord
 
 from ..scene import NodeScene, Scene
+from .replies import Replies
 
 SINGULARS = {"copies": "copy", "replies": "reply"}
 
@@ -55,6 +56,7 @@ class Change(NamedTuple):
     waited: Tally | None  # the tally for which it was waiting
     quorum: int | None  # the number that its own code waits for
     scene: Scene
+    replies: Replies
 
 
 def servers_in(names: object, scene: Scene) -> tuple[str, ...]:
