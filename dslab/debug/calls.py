@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
+import linecache
 import re
 import sys
 from collections.abc import Callable
 from contextlib import suppress
-from types import FrameType
+from types import FrameType, ModuleType
 from typing import Any
 
 from dslab.check.exercises.pointer import AnotherCallError, Pointer, Quotation, place_of
 from dslab.sim.frames import brief, is_own_frame, own_stack, source_line, values_in
 
 from .memory import has_memory
+from .origins import origin_lines
 
 MOST_EVENTS = 20_000  # of a traced call; a count, unlike a time, is the same on every machine
 MOST_LINES = 6  # that are quoted of one call
@@ -25,10 +27,11 @@ class _TooLong(BaseException):
 
 
 def point_at_exception(error: BaseException | None, exercise: str) -> Pointer | None:
-    """Returns the student's line that raised or never ended, followed by the lines that called it."""
+    """Returns the student's line that raised or never ended, followed by its callers and its values' origins."""
     origin, entries = own_stack(error)
     loop = getattr(origin, "endless_loop", None)
     lines: dict[tuple[str, int], Quotation] = {}
+    files: dict[str, str] = {}
     for entry in reversed(entries):
         frame, number = entry.tb_frame, entry.tb_lineno
         if (place := place_of(frame.f_code.co_filename, exercise)) is not None:
@@ -36,8 +39,30 @@ def point_at_exception(error: BaseException | None, exercise: str) -> Pointer | 
             # A timeout comes at any moment, so only the values that never change would be the same next time.
             values = _read_by(frame, code) if not loop else loop.unchanged if frame is loop.frame else ()
             lines.setdefault((place, number), Quotation(place, number, code, tuple(values)))
-    reason = "This loop never ends." if loop else STOPPED
-    return Pointer(tuple(lines.values())[:3], reason, is_finding=True) if lines else None
+            files.setdefault(place, frame.f_code.co_filename)
+    if not lines:
+        return None
+    stack = tuple(lines.values())[:3]
+    if loop:
+        return Pointer(stack, "This loop never ends.", is_finding=True)
+    stopped, file = stack[0], files[stack[0].file]
+    numbers = origin_lines(file, stopped.number) if _may_come_from_value(origin) else []
+    if not numbers:
+        return Pointer(stack, STOPPED, is_finding=True)
+    origins = [
+        Quotation(stopped.file, number, linecache.getline(file, number).strip())
+        for number in numbers
+        if (stopped.file, number) not in lines
+    ]
+    reason = f"Your code stopped in line {stopped.number}. That line uses values from other quoted lines."
+    return Pointer((*stack, *origins)[:MOST_LINES], reason)
+
+
+def _may_come_from_value(error: BaseException | None) -> bool:
+    """Tell whether a correct line can raise this error if it is given a wrong value. A misspelt name is its own."""
+    if isinstance(error, AttributeError):
+        return type(error.obj).__module__ == "builtins" and not isinstance(error.obj, ModuleType)
+    return not isinstance(error, NameError)
 
 
 def point_at_call(call: Callable[[], object], exercise: str) -> Pointer | None:

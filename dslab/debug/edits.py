@@ -58,6 +58,27 @@ def local_names(function: ast.FunctionDef) -> list[str]:
     return sorted(parameters | assigned)
 
 
+def overruled_names(edit: Edit) -> set[str]:
+    """Return the variables and helpers whose values a change drops, replaces, negates or shifts."""
+    before, after = ({node.id for node in ast.walk(tree) if isinstance(node, ast.Name)} for tree in edit)
+    value = edit.old.operand if isinstance(edit.old, ast.UnaryOp) else edit.old
+    match value:
+        case ast.Name(name) | ast.Call(ast.Name(name)):
+            return (before - after) | {name}
+    return before - after
+
+
+def counted_names(tree: ast.AST, line: int) -> set[str]:
+    """Return the variables that a line indexes or counts. Shifting an index or a bound can hide a missing item."""
+    names = set()
+    for node in ast.walk(tree):
+        match node:
+            case ast.Subscript(ast.Name(name)) | ast.Call(ast.Name("len" | "sum"), [ast.Name(name)]):
+                if node.lineno == line:
+                    names.add(name)
+    return names
+
+
 def _off_by_one(number: ast.expr) -> list[Edit]:
     return [Edit(number, ast.BinOp(number, ast.Add(), ast.Constant(step))) for step in (1, -1)]
 

@@ -6,14 +6,16 @@ import ast
 import re
 import sys
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from types import FrameType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from dslab.check.exercises.advice import definitions
 from dslab.check.exercises.pointer import Trial, TrialSpentError
-from dslab.debug.edits import Edit, edits_of, further_edits_of, local_names
+from dslab.debug.edits import Edit, counted_names, edits_of, further_edits_of, local_names, overruled_names
 from dslab.debug.memory import has_memory
+from dslab.debug.origins import origin_lines
+from dslab.sim.wording import listed
 
 # These are counts, which unlike times are the same on every machine.
 _MOST_EDITS = 600
@@ -22,8 +24,9 @@ _MOST_LINES_IN_CALL = 5_000  # a change can make a loop endless
 _MOST_LINES = 400_000
 _MOST_WRONG = 25  # calls that a condition must explain
 _FILE = "<experiment>"
-_MENDS = "A small change in the marked line would be enough for all the cases that we tried."
-_ERRS = "In each wrong call that we examined, the marked condition went the wrong way."
+_MENDS = "A small change in {} would be enough for all the cases that we tried."
+_ERRS = "In each wrong call that we examined, {} went the wrong way."
+_ELSEWHERE = "However, the mistake may lie in a line that computes one of its values."
 # Code that uses any other module may depend on chance, or reach a thread, a socket or a file.
 _PURE_MODULES = {"bisect", "collections", "fractions", "functools", "hashlib", "heapq", "itertools", "math"}
 _PURE_MODULES |= {"operator", "re", "statistics", "string"}
@@ -35,11 +38,16 @@ Function = Callable[..., Any]
 
 
 class Finding(NamedTuple):
-    """A line of the answer's cell or module, and what the experiment has shown about it."""
+    """Lines of the answer's cell or module, and what the experiment has shown about them.
+
+    Attributes:
+        is_certain: there is one line, and the mistake cannot lie in a value that it merely uses.
+    """
 
     file: str
-    line: int
+    lines: list[int]
     reason: str
+    is_certain: bool = False
 
 
 class _EndlessError(Exception):
@@ -47,25 +55,42 @@ class _EndlessError(Exception):
 
 
 def single_out(exercise: str, trial: Trial) -> Finding | None:
-    """Return the only line whose change makes all calls right, or else the only condition behind all wrong ones."""
+    """Return the lines in which a change makes all calls right, or else the only condition behind all wrong ones."""
     functions = _changeable_functions(exercise, trial.answer, trial.modules)
     edits = [edit for function in functions for edit in edits_of(function)]
     if not 0 < len(edits) <= _MOST_EDITS:
         return None
+    file = trial.answer.__code__.co_filename
     experiment = _Experiment(trial, functions)
+    conditions: list[int] = []
     try:
-        lines = experiment.lines_that_mend(edits)
-        reason = _MENDS
-        if not lines and trial.are_cheap:
-            lines = experiment.conditions_that_err_both_ways()
-            reason = _ERRS
-        if not lines:  # the rarer slips only get what is left of the budget
-            further = [edit for function in functions for edit in further_edits_of(function)]
-            lines = experiment.lines_that_mend(further)
-            reason = _MENDS
+        experiment.find_repairs(edits)
+        if not experiment.repairs and trial.are_cheap:
+            conditions = sorted(experiment.conditions_that_err_both_ways())
     except TrialSpentError:
         return None
-    return Finding(trial.answer.__code__.co_filename, lines.pop(), reason) if len(lines) == 1 else None
+    if trial.are_cheap or not experiment.repairs:
+        further = [edit for function in functions for edit in further_edits_of(function)]
+        with suppress(TrialSpentError):  # the rarer slips only get what is left of the budget
+            experiment.find_repairs(further)
+    if experiment.repairs:
+        return _finding_of_repairs(file, experiment.repairs)
+    return _finding_of_condition(file, conditions[0]) if len(conditions) == 1 else None
+
+
+def _finding_of_repairs(file: str, repairs: dict[int, bool]) -> Finding:
+    lines = sorted(repairs)
+    if len(lines) > 1:
+        return Finding(file, lines, _MENDS.format(f"any one of lines {listed(map(str, lines))}"))
+    if repairs[lines[0]]:
+        return Finding(file, lines, _MENDS.format("the marked line"), is_certain=True)
+    return Finding(file, lines, f"{_MENDS.format(f'line {lines[0]}')} {_ELSEWHERE}")
+
+
+def _finding_of_condition(file: str, line: int) -> Finding:
+    if origin_lines(file, line):
+        return Finding(file, [line], f"{_ERRS.format(f'the condition in line {line}')} {_ELSEWHERE}")
+    return Finding(file, [line], _ERRS.format("the marked condition"), is_certain=True)
 
 
 def may_repeat(exercise: str, answer: Function, modules: Sequence[str] = ()) -> bool:
@@ -122,14 +147,18 @@ class _Experiment:
         self._calls = list(trial.calls)
         self._calls_left = _MOST_CALLS
         self._lines_left = _MOST_LINES
+        self._file = trial.answer.__code__.co_filename
+        # The lines in which one change makes all calls right, each with whether that change rules out its origins.
+        self.repairs: dict[int, bool] = {}
 
-    def lines_that_mend(self, edits: Sequence[Edit]) -> set[int]:
-        """Return the lines in which one change makes all calls right. Two of them end the search."""
-        lines: set[int] = set()
+    def find_repairs(self, edits: Sequence[Edit]) -> None:
+        """Add to `repairs` the lines in which one of these changes makes all calls right."""
         for edit in edits:
-            if len(lines) < 2 and edit.old.lineno not in lines and self._is_right(self._changed(edit)):
-                lines.add(edit.old.lineno)
-        return lines
+            line = edit.old.lineno
+            if not self.repairs.get(line) and self._is_right(self._changed(edit)):
+                # Such a change may only make up for a value that another line has got wrong.
+                doubtful = overruled_names(edit) | counted_names(self._module, line)
+                self.repairs[line] = not origin_lines(self._file, line, doubtful)
 
     def conditions_that_err_both_ways(self) -> set[int]:
         """A condition that errs in only one direction looks just like a missing one, so it does not count."""

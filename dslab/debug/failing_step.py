@@ -14,6 +14,7 @@ from dslab.check.exercises.pointer import Pointer
 from dslab.check.invariants import first_violation
 from dslab.sim import BudgetError, DslabError, System
 from dslab.sim.case import Case
+from dslab.sim.frames import is_cell
 from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import listed
 
@@ -151,6 +152,8 @@ def hint_in(
     places = places_of(recording, files, exercise)
     quotable = [step for step in own if places[step.file] is not None]
     is_on_card = divergence is not None and first.event == divergence.event
+    if not is_on_card:  # no experiment points at an earlier answer, which has passed its own check
+        quotable = [step for step in quotable if not (places[step.file] and is_cell(step.file))] or quotable
     observations = None if is_on_card else sentences[:1]
     pointer = point_at(recording, quotable, first, observations, places)
     if pointer and pointer.event == event and not is_on_card:

@@ -7,8 +7,8 @@ from typing import Any
 
 from dslab.check.exercises.advice import changed_defaults, definitions
 
-_CHANGING = {"add", "append", "appendleft", "clear", "discard", "extend", "insert", "pop", "popitem", "popleft"}
-_CHANGING |= {"remove", "setdefault", "update", "write"}
+CHANGING_METHODS = {"add", "append", "appendleft", "clear", "discard", "extend", "insert", "pop", "popitem", "popleft"}
+CHANGING_METHODS |= {"remove", "reverse", "setdefault", "sort", "update", "write"}
 
 
 def has_memory(exercise: str, answers: list[Any]) -> bool:
@@ -34,7 +34,7 @@ def _changed_names(tree: ast.FunctionDef) -> Iterator[str]:
     """Yields the name at the root of each object that a function changes in place, and `open` if it opens a file."""
     for node in ast.walk(tree):
         match node:
-            case ast.Attribute(owner, name, context) if name in _CHANGING or not isinstance(context, ast.Load):
+            case ast.Attribute(owner, name, context) if name in CHANGING_METHODS or not isinstance(context, ast.Load):
                 pass
             case ast.Subscript(owner, ctx=ast.Store() | ast.Del()) | ast.Call(ast.Name("next"), [owner]):
                 pass

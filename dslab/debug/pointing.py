@@ -150,6 +150,19 @@ def _as_written(path: Path, step: Step) -> str:
     return f"{holders[0] if holders else default}.{place}"
 
 
+def _as_read(path: Path, step: Step) -> str:
+    """Names a place that a statement reads, or returns "" if it only has the value in a variable, which is shown.
+
+    The course's code may hand a method a part of the node's state, whose place the student has never heard of.
+    """
+    attribute = re.split(r"\W", name_of(path))[0]
+    if re.search(rf"\.{attribute}\b", step.source):
+        return _as_written(path, step)
+    *_, last_selector = name_of(path).rpartition("[")
+    through_variable = re.search(rf"\w+\[{re.escape(last_selector)}", step.source.replace('"', "'"))
+    return through_variable[0] if through_variable else ""
+
+
 def _properties(step: Step) -> Iterator[str]:
     """Yields the values of the node's properties that a statement read, such as `self.last_index`."""
     for source in step.data:
@@ -170,7 +183,8 @@ def _values(recording: Recording, step: Step) -> Iterator[str]:
     code = step.source.partition(" # ")[0]
     # A step holds the variables after its statement, so a name that it assigns no longer has the value that it read.
     names = {name.partition(".")[0] for name in DOTTED_NAME.findall(code)} - {"self", *step.assigned}
-    facts = [f"{_as_written(path, step)} = {value}" for path, value in _certain_reads(recording, step).items()]
+    reads = {_as_read(path, step): value for path, value in _certain_reads(recording, step).items()}
+    facts = [f"{name} = {value}" for name, value in reads.items() if name]
     facts += dict.fromkeys(_properties(step))
     facts += [f"{name} = {value}" for name, value in step.variables.items() if name in names and value[:1] != "<"]
     effects = [f"{name} becomes {step.variables[name]}" for name in step.assigned if name in step.variables]

@@ -95,7 +95,7 @@ def blocked_lines(recording: Recording) -> dict[tuple[str, int], list[int]]:
 
 def divergence_symptom(recording: Recording, divergence: Divergence) -> Symptom:
     """Returns the statements that wrote the attribute, set the timer or sent the message in which a step differs."""
-    event, moment, (name, mine, right) = divergence
+    event, moment, (name, mine, right, _) = divergence
     steps = writers(recording, event, [name]) or [
         step for step in steps_in(recording, event)
         if name.removeprefix("@") in step.timers or any(send.message.startswith(f"{name}(") for send in step.sends)]

@@ -25,12 +25,12 @@ INSTRUCTOR = ["build", "--instructor", "INSTRUCTOR", "11-rings"]
 GRADE = ["grade", "hand-ins", "--assignment", "INSTRUCTOR/11-rings.ipynb", "--out", "REPORTS"]
 FEEDBACK = """votes: `votes_needed(4)` returns 2.
 
+  Expected:    3
+  The case:    Four servers vote.
+
 >  3 | return (servers + 1) // 2
        servers = 4, returns 2
 A small change in the marked line would be enough for all the cases that we tried.
-
-  Expected:    3
-  The case:    Four servers vote.
 
 Question: Can two candidates both get two votes?"""
 HANDLERS = {

@@ -6,7 +6,7 @@
 
 It runs the notebook's own cells in IPython, on Linux or macOS, and reads only what IPython prints.
 It counts the failures that mark the faulty line, an innocent line, or no line. A line that raised an exception is
-always marked, although the fault may lie before it, so those failures have a row of their own.
+found without an experiment, so those failures have a row of their own.
 It also lists the exercises with the slowest failing checks, apart from endless loops.
 """
 
@@ -54,7 +54,7 @@ KINDS = FUNCTION, RULE, NODE, STEP, BUILD = (
 )
 HEADING = "# ---- exercise: {} (write your answer in this cell) ----\n"
 MARKED = re.compile(r"(?m)^> *(\d+) \| .*?(    \(in .*\))?$")
-RAISES = re.compile(r"Your code stopped here|This loop never ends")
+RAISES = re.compile(r"Your code stopped|This loop never ends")
 ENDLESS = re.compile(r"This loop never ends|(did|does) not return")
 # No small change can bring back a whole statement or condition.
 REMOVES = re.compile(r"-> (pass|True|False)$")

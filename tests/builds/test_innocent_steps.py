@@ -49,7 +49,7 @@ def blamed(monkeypatch, exercise, old="", new=""):
     """Returns the steps of the edited model answer that the hint would name, in all runs of its visible checks."""
     hints = []
 
-    def compare(name, case, systems, printed):
+    def compare(name, case, systems, maker, printed):
         until = min(case.until, MOST_MS)
         runs = [simulate(system, seed=case.seed, schedule=case.schedule, until=until) for system in systems]
         hints.append((case.name, first_divergence(*runs, *limits_of_hint(*systems))))

@@ -183,7 +183,7 @@ def test_a_slow_heartbeat_is_told_with_its_measurement(fail):
 )
 def test_a_judged_run_tells_its_harm_and_its_lab_stops_there(fail, mistake, harm, is_later):
     failed, _ = fail(mistake)
-    assert harm in dict(failed.facts())["What follows"] and failed.verdict is None
+    assert harm in card_of(failed) and failed.verdict is None
     assert not failed.expected.startswith("keeps")
     shown = failed_lab().spec["failure"]
     assert (shown["last_event"] > shown["event"]) == is_later

@@ -76,7 +76,8 @@ def test_a_failure_without_a_single_wrong_call_gets_its_line():
 
 def test_a_function_inside_the_courses_server_gets_its_line():
     server = chain_steps.server_with(run_cell(REPAIR)["repair"])
-    assert marked(failure(dslab.judge_runs, server, chain_steps)) == "if not later:"
+    pointer = failure(dslab.judge_runs, server, chain_steps).pointer
+    assert pointer.lines[0].code == "if not later:" and pointer.reason.startswith("A small change in line 7")
 
 
 def test_a_spent_budget_marks_nothing_and_keeps_the_verdict(monkeypatch):
@@ -133,7 +134,7 @@ def test_a_rarer_slip_gets_its_line(body, line):
         return False
 
     finding = single_out("repeated", Trial(add, [[3, 5, 11], [2, 7], [4]], accepts))
-    assert lines[finding.line - 1].strip() == line
+    assert [lines[number - 1].strip() for number in finding.lines] == [line]
 
 
 def test_an_answer_that_uses_an_unknown_module_is_not_repeated():

@@ -43,8 +43,8 @@ def disagreements(failed, lab):
     found = []
     if re.search(r"Frozen(List|Dict)", f"{failed} {failure} {lab.branches[0]['truncated']}"):
         found.append("an internal class is named")
-    harm = harm_text(failed)  # the card has it in a row of its own
-    finding = failure["text"].removesuffix(harm)
+    harm = failure["harm"]["text"] if failed.moment else harm_text(failed)  # the card tells the two apart
+    finding = failure["text"].removesuffix(harm).removesuffix(" In the same step, ")
     if not failure.get("stops") and any(" ".join(text.split()).rstrip(".") not in card for text in (finding, harm)):
         found.append(f"case: the card does not say {failure['text']!r}")
     if (lab.spec["seed"], len(lab.trace().servers)) != (failed.case.seed, len(failed.system.servers)):

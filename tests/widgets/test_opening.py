@@ -57,7 +57,7 @@ def marked(failed):
 
 def test_the_card_and_the_plain_text_have_one_order(run_cell):
     failed = failure(run_cell(HEADING + "def votes(n):\n    print('half')\n    return n // 2")["votes"])
-    parts = ["returns 2.", "return n // 2", "n = 4", "marked line", "Expected", "Four servers", "Your code printed"]
+    parts = ["returns 2.", "Expected", "Four servers", "return n // 2", "n = 4", "marked line", "Your code printed"]
     parts += ["two halves", "full report"]
     for shown in ("\n".join(failed._render_traceback_()), unescape(failure_card(failed).partition("</style>")[2])):
         places = [shown.index(part) for part in parts]
@@ -145,7 +145,8 @@ def test_a_failed_run_opens_at_its_own_wrong_call_and_tells_the_harm(run_cell):
         verify("votes", answer, raft.variants.counting, like=raft.cluster, seeds=range(20))
     failed, servers = caught.value, caught.value.case.nodes
     assert re.fullmatch(rf"At \d+ ms, n\d calls `votes\({servers}\)`, which returns {servers // 2}\.", failed.observed)
-    assert [label for label, _ in failed.facts()] == ["Expected", "What follows"]
+    assert [label for label, _ in failed.facts()] == ["Wrong step", "Expected"]
+    assert failed.verdict.violation.text in failed.headline
     assert failed.expected == str(servers // 2 + 1)
 
 

@@ -12,6 +12,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from dslab.sim import Event, MessageRecord, System, Trace
+from dslab.sim.wording import listed
 
 _MISSING = object()
 Choices = Callable[[MessageRecord, Mapping[str, Any]], Collection[str]]
@@ -23,6 +24,11 @@ class Difference(NamedTuple):
     name: str
     mine: str
     right: str
+    brief: tuple[str, str] | None = None
+
+    def in_brief(self) -> tuple[str, str]:
+        """Returns `mine` and `right` without those fields of a message that do not differ."""
+        return self.brief or (self.mine, self.right)
 
 
 class Divergence(NamedTuple):
@@ -130,14 +136,16 @@ def _delays(here: Event, there: Event) -> Iterator[Difference]:
                     if change[0].startswith("@") and change[1]} for event in (here, there))
     for name, delay in mine.items():
         if other.get(name, delay) != delay:
-            yield Difference(name, *(f"the `{name[1:]}` timer is set to {run[name]:g} ms" for run in (mine, other)))
+            old, new = (f"the `{name[1:]}` timer is set to {run[name]:g} ms" for run in (mine, other))
+            yield Difference(name, old, new)
 
 
-def occasion(trace: Trace, event: Event, otherwise: str = "takes a step") -> str:
+def occasion(trace: Trace, event: Event, otherwise: str = "takes a step", with_fields: bool = True) -> str:
     """What starts a step, in words. `otherwise` follows the node's name if the event is of no usual kind."""
     if event.kind == "deliver" and event.message is not None:
         m = trace.messages[event.message]
-        return f"{event.node} receives {_message(m)} from {m.source}"
+        received = message_text(m) if with_fields else f"`{m.type}`"
+        return f"{event.node} receives {received} from {m.source}"
     if event.kind == "timer":
         return f"{event.node}'s {event.detail} timer expires"
     verbs = {"start": "starts", "restart": "restarts", "join": "joins", "write": "finishes writing to its disk"}
@@ -170,16 +178,30 @@ def _timers(here: Event, there: Event) -> Iterator[Difference]:
                     for change in event.patch if change[0].startswith("@")} for event in (here, there))
     for name in mine | right:
         if mine.get(name) != right.get(name):
-            yield Difference(name, *(f"the `{name[1:]}` timer {run.get(name, 'is not changed')}"
-                                     for run in (mine, right)))
+            told, expected = (f"the `{name[1:]}` timer {run.get(name, 'is not changed')}" for run in (mine, right))
+            yield Difference(name, told, expected)
 
 
 def _messages(sent: list[MessageRecord], expected: list[MessageRecord]) -> Iterator[Difference]:
     for source, target, kind in dict.fromkeys((m.source, m.target, m.type) for m in [*sent, *expected]):
         mine, right = ([m for m in run if (m.target, m.type) == (target, kind)] for run in (sent, expected))
         if [m.fields for m in mine] != [m.fields for m in right]:
-            yield Difference(kind, *(f"{source} sends {' and '.join(map(_message, run)) or f'no {kind}'} to {target}"
-                                     for run in (mine, right)))
+            whole = [" and ".join(map(message_text, run)) or f"no {kind}" for run in (mine, right)]
+            sentences = [f"{source} sends {text} to {target}" for text in whole]
+            brief = (_sending(source, target, kind, mine, right), _sending(source, target, kind, right, mine))
+            yield Difference(kind, sentences[0], sentences[1], brief)
+
+
+def _sending(source: str, target: str, kind: str, sent: list[MessageRecord], others: list[MessageRecord]) -> str:
+    """Says what one run sends, with only the fields by which it differs from the other run."""
+    if not sent:
+        return f"{source} does not send `{kind}` to {target}"
+    messages = [*sent, *others]
+    differing = [name for name, value in sent[0].fields.items() if any(m.fields.get(name) != value for m in messages)]
+    contents = [listed(f"{name}={_show(m.fields.get(name))}" for name in differing) for m in sent]
+    times = f" {len(sent)} times" if len(sent) > 1 else ""
+    fields = f" with {', and then with '.join(contents)}" if differing else ""
+    return f"{source} sends `{kind}` to {target}{times}{fields}"
 
 
 def _wrong_acceptances(sent: list[MessageRecord], expected: list[MessageRecord]) -> set[str]:
@@ -217,7 +239,8 @@ def _sent(trace: Trace, private: Collection[str]) -> dict[int | None, list[Messa
     return sent
 
 
-def _message(m: MessageRecord) -> str:
+def message_text(m: MessageRecord) -> str:
+    """Returns a message with all its fields, written like a call."""
     return f"{m.type}({', '.join(f'{name}={_show(value)}' for name, value in m.fields.items())})"
 
 

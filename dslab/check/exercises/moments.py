@@ -8,12 +8,12 @@ from functools import partial, wraps
 from typing import Any, NamedTuple
 
 from dslab.check.exercises.calling import Raised, call_answer
-from dslab.check.exercises.divergence import Divergence, occasion
+from dslab.check.exercises.divergence import Divergence, message_text, occasion
 from dslab.check.exercises.feedback import CheckFailed, Moment
 from dslab.check.exercises.printed import captured
 from dslab.check.exercises.wrong_calls import call_again, call_text, fits_in_sentence, outcome_of
 from dslab.check.invariants import first_violation
-from dslab.sim import Node, Trace
+from dslab.sim import Event, Node, Trace
 from dslab.sim.feedback import FOLLOWS, Fact, Verbatim
 
 Function = Callable[..., Any]
@@ -32,10 +32,21 @@ class Call(NamedTuple):
 def open_at_difference(failed: CheckFailed, trace: Trace, divergence: Divergence) -> None:
     """Open at the first step that differs from the run of the course's own node."""
     event = trace.events[divergence.event]
-    _, mine, right = divergence.difference
-    happened = f"{occasion(trace, event)}. With your answer, {mine}."
+    mine, right = divergence.difference.in_brief()
+    happened = f"{occasion(trace, event, with_fields=False)}. With your answer, {mine}."
     link = f"Your answer first differed from a correct one at {event.time_us // 1000} ms, on {event.node}."
-    _open(failed, trace, Moment(event.id, link), happened, f"With a correct answer, {right}.", [])
+    expected = f"With a correct answer, {right}."
+    _open(failed, trace, event.id, link, happened, expected, _given(failed, trace, event))
+
+
+def _given(failed: CheckFailed, trace: Trace, event: Event) -> list[Fact]:
+    """Return a row with the message that a step handles, and with the system's numbers, such as its quorum sizes."""
+    given = [] if event.message is None else [message_text(trace.messages[event.message])]
+    options = failed.system.options if failed.system else {}
+    numbers = [f"{name}={value}" for name, value in options.items() if type(value) is int]
+    if numbers:
+        given.append(", ".join(numbers))
+    return [(GIVEN, "; ".join(given))] if given else []
 
 
 def open_at_wrong_call(
@@ -63,7 +74,7 @@ def open_at_wrong_call(
         expected = repr(decision.allowed(*wrong.arguments))
     link = f"Your function first decided wrongly at {event.time_us // 1000} ms, on {event.node}."
     rows: list[Fact] = [(GIVEN, given)] if given else []
-    _open(failed, trace, Moment(event.id, link, decision.tab), happened, expected, rows)
+    _open(failed, trace, event.id, link, happened, expected, rows, decision.tab)
     failed.call = partial(call_again, repeat, wrong.arguments, found)
     return [wrong.arguments, *(call.arguments for call in calls if call is not wrong)]
 
@@ -75,17 +86,14 @@ def add_harm(failed: CheckFailed, trace: Trace, wrong_event: int) -> None:
         return
     event = trace.events[wrong_event]
     link = f"This follows the step that the check reports, at {event.time_us // 1000} ms on {event.node}."
-    failed.moment = Moment(event.id, link)
-    failed.harm = verdict
     harm_us = verdict.time_us or trace.events[verdict.event].time_us
-    is_same_step = (verdict.event, harm_us) == (event.id, event.time_us)
-    when = "In the same step" if is_same_step else f"At {harm_us // 1000} ms"
-    other_facts = [fact for fact in failed.details if not _tells_harm(fact)]
-    failed.details = [(FOLLOWS, f"{when}, {verdict.violation.text}."), *other_facts]
+    failed.moment = Moment(event.id, link, f"At {harm_us // 1000} ms, {verdict.violation.text}.")
+    failed.harm = verdict
+    failed.details = [fact for fact in failed.details if not _tells_harm(fact)]
 
 
 def harm_text(failed: CheckFailed) -> str:
-    """Return what the card says about the harm, or "" if it has no such row."""
+    """Return the harm that an exercise's own judge tells, or "" if the card has no such row."""
     return next((fact[1] for fact in failed.details if _tells_harm(fact)), "")
 
 
@@ -142,21 +150,28 @@ def _harmful_event(failed: CheckFailed, trace: Trace) -> int:
     return verdict.event if verdict and verdict.kind == "always" and verdict.event is not None else len(trace)
 
 
-def _open(failed: CheckFailed, trace: Trace, moment: Moment, happened: str, expected: str, rows: list[Fact]) -> None:
-    """Let the card begin with what happened at this moment, and end with the violation that follows from it."""
+def _open(
+    failed: CheckFailed,
+    trace: Trace,
+    event: int,
+    link: str,
+    happened: str,
+    expected: str,
+    rows: list[Fact],
+    tab: str | None = None,
+) -> None:
+    """Let the card tell what happened in this event, below the violation that follows from it."""
     assert failed.verdict is not None
     assert failed.verdict.violation is not None
     harmful_event = _harmful_event(failed, trace)
-    if moment.event > harmful_event:  # a later step cannot be the cause
+    if event > harmful_event:  # a later step cannot be the cause
         return
     if harmful_event == len(trace):
         when = "When the run ends"
-    elif harmful_event == moment.event:
-        when = "In the same step"
     else:
-        when = f"At {trace.events[harmful_event].time_us // 1000} ms"
-    failed.moment = moment
-    failed.observed = f"At {trace.events[moment.event].time_us // 1000} ms, {happened}"
+        when = f"At {(failed.verdict.time_us or trace.events[harmful_event].time_us) // 1000} ms"
+    failed.moment = Moment(event, link, f"{when}, {failed.verdict.violation.text}.", tab)
+    failed.observed = f"At {trace.events[event].time_us // 1000} ms, {happened}"
     failed.expected = expected
     failed.setting = ""  # the full report has the story
-    failed.details = [*rows, (FOLLOWS, f"{when}, {failed.verdict.violation.text}.")]
+    failed.details = rows

@@ -79,12 +79,12 @@ def can_be_shown(error: DslabError) -> bool:
 
 
 def timed_retry(system: System, case: Case, build: Callable[[Any], System],
-                judge: Callable[[System, Printed], object]) -> Retry:
+                judge: Callable[[Any, System, Printed], object]) -> Retry:
     """Returns the retry of a fixed schedule. `build` makes an answer's system, and `judge` raises its failure."""
     def play(answer: Any, _seed: int, printed: Printed) -> Attempt:
         edited = build(answer)
         try:
-            judge(edited, printed)
+            judge(answer, edited, printed)
         except CheckFailed as failed:
             return Attempt(edited, case, failed)
         return Attempt(edited, case)

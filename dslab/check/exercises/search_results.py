@@ -20,4 +20,7 @@ def failure_of(name: str, result: Any) -> CheckFailed:
         raise NotImplementedError
     case = None if result.result == "undecided" else result.case  # such a run may never end
     start = max(0, (verdict.time_us or 0) // 1000 - 20) if verdict and verdict.kind == "always" else 0
-    return wrong_answer(name, *repr(result).split("\n"), system=result.system, case=case, start=start)
+    # The text of a random search ends with its violation, whereas a card begins with it.
+    violation = getattr(result, "violation", "").partition("\n")[0]
+    lines = repr(result).split("\n")
+    return wrong_answer(name, *lines, system=result.system, case=case, start=start, observed=violation)

@@ -1,5 +1,5 @@
 // Properties: a red sentence on what went wrong, a view that lists them all, and the bar that explains a chosen one.
-import { isAtCheckedFailure, isCheckedRun } from "../shared/checked.js";
+import { checkedFailureUs, isAtCheckedFailure, isCheckedRun } from "../shared/checked.js";
 import { clockText, h, icon, markup, plainText } from "../shared/format.js";
 import { isPresentFailure } from "../time/story.js";
 import { chipFace, chipIcon } from "./chipface.js";
@@ -59,10 +59,21 @@ function ownLine({ doc, spec, noKernel, showCode }) {
   }, h(doc, "span", {}, `Look at your line ${line}: `), h(doc, "code", { class: "ds-mono" }, spec.own_line));
 }
 
-/** Whether play has gone on from the wrong decision to its harm. A stall has no event, and begins at once. */
+/** Whether the cursor has reached the moment from which the check's failure is true, or the last event, at which play stops. */
+function hasCheckFailed({ store, spec }) {
+  return Boolean(spec.failure) && store.cursor.time_us >= Math.min(checkedFailureUs(spec), store.trace.endUs);
+}
+
+/** A stall is measured when the run ends, so at the last event before that, its sentence bears its time. */
+function checkedFailureTime({ store, spec }) {
+  const isAhead = Boolean(spec.failure) && store.cursor.time_us < checkedFailureUs(spec);
+  return isAhead ? `At ${clockText(checkedFailureUs(spec))} s: ` : "";
+}
+
+/** Whether play has gone on from the wrong decision to its harm. */
 function isAtHarm({ store, spec }) {
   const harm = spec.failure?.harm;
-  return Boolean(harm) && !isAtCheckedFailure(store, spec) && store.cursor.event >= (harm.event ?? spec.failure.event);
+  return Boolean(harm) && !isAtCheckedFailure(store, spec) && hasCheckFailed({ store, spec }) && store.cursor.event >= harm.event;
 }
 
 /** Under a failed check, names the student's line, or connects the harm to the wrong decision. */
@@ -76,9 +87,9 @@ function aroundFailure(ctx, failure) {
   ].filter(Boolean);
 }
 
-function failureChip(doc, { title, text }) {
+function failureChip(doc, { title, text }, when = "") {
   return h(doc, "span", { class: "ds-chip ds-banner is-violated ds-chip-failure", title: "See the check's feedback for details." }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
-    h(doc, "span", { class: "ds-failure" }, title && `The check “${title}” fails. `, text ? markup(doc, asSentence(text)) : "The check fails."));
+    h(doc, "span", { class: "ds-failure" }, title && `The check “${title}” fails. `, when && h(doc, "time", {}, when), text ? markup(doc, asSentence(text)) : "The check fails."));
 }
 
 /** The lab of a stall opens where progress ended, long before the verdict. */
@@ -87,6 +98,13 @@ function comingFailureChip(doc, breaksUs, stalledUs) {
     ? [`Stalls at ${clockText(stalledUs)} s.`, ` The goal is still unmet at ${clockText(breaksUs)} s.`]
     : [`Breaks at ${clockText(breaksUs)} s.`, " Press play."];
   return h(doc, "span", { class: "ds-chip ds-chip-ahead" }, icon(doc, "next"), h(doc, "span", {}, h(doc, "b", {}, news), more));
+}
+
+/** The failure that only the check finds, or else when it will come. */
+function checkChip(ctx) {
+  const { doc, spec } = ctx;
+  if (hasCheckFailed(ctx)) return failureChip(doc, { ...spec.failure, ...spec.failure.harm }, checkedFailureTime(ctx));
+  return comingFailureChip(doc, checkedFailureUs(spec));
 }
 
 /** In a calm lab, a violation that the picture does not show must not outshout the sentence about the picture. */
@@ -140,7 +158,7 @@ export function createChips(ctx) {
     const breaksUs = comingFailureUs(items);
     const others = items.filter(({ status }) => status === "violated").length - 1;
     return [
-      failsOnlyCheck(ctx, items) && failureChip(doc, { ...spec.failure, ...spec.failure.harm }),
+      failsOnlyCheck(ctx, items) && checkChip(ctx),
       breaksUs !== null && comingFailureChip(doc, breaksUs, spec.stalled_us),
       first && chip(first, true),
       others > 0 && h(doc, "button", {
@@ -181,7 +199,7 @@ export function createChips(ctx) {
     const items = statuses();
     const first = toldFailure(items, store, chosen());
     const subject = items.find((item) => item.property.name === chosen());
-    const look = JSON.stringify([failsOnlyCheck(ctx, items), isAtHarm(ctx), store.calm, isAtCheckedFailure(store, spec), isCheckedRun(store, spec), ctx.noKernel, first && [first.verdict, isQuiet(store, first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
+    const look = JSON.stringify([failsOnlyCheck(ctx, items), hasCheckFailed(ctx), checkedFailureTime(ctx), isAtHarm(ctx), store.calm, isAtCheckedFailure(store, spec), isCheckedRun(store, spec), ctx.noKernel, first && [first.verdict, isQuiet(store, first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
     if (look === shown) return;
     shown = look;
     const focused = /** @type {HTMLElement} */ (doc.activeElement);

@@ -19,6 +19,13 @@ export const isAtCheckedFailure = (store, spec) =>
   isCheckedRun(store, spec) && !store.playing && store.cursor.time_us === spec.start_us;
 
 /**
+ * The time from which the check's failure is true. That is after the lab's opening if it opens at a wrong step.
+ * @param {Record<string, any>} spec
+ * @returns {number}
+ */
+export const checkedFailureUs = (spec) => spec.failure.harm?.us ?? spec.start_us;
+
+/**
  * The event that completes the failure, at which a calm lab stops playing. A stall has none, and gives null.
  * @param {Store} store
  * @param {Record<string, any>} spec
