@@ -70,7 +70,7 @@ def test_a_coordinator_that_commits_too_soon_is_not_said_to_have_all_votes() -> 
 @pytest.mark.parametrize(
     ("mutant", "true"),
     [
-        ("remember-replies-mutant-by-command", "This request is new, yet it replies without running add 5."),
+        ("remember-replies-mutant-by-command", "This request is new, yet it replies without changing the counter."),
         ("merge-the-text-mutant-lower-first", "Two inserts follow the same letter. The result is"),
         ("defer-a-reply-mutant-no-state", "defers its reply to n1 / But it does not want lock A now."),
         ("defer-a-reply-mutant-holder-replies", "immediately / But it holds lock A."),

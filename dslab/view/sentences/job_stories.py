@@ -7,7 +7,7 @@ from collections import Counter
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..words import Said, as_written, say, shorten
+from ..words import Attested, Said, as_written, attest, say, shorten
 from .teller import SILENT, Facts, Teller, turning
 
 GAP = "_"  # a position that a replica has missed
@@ -55,6 +55,14 @@ class Tasks(Teller):
         super().__init__(facts, nodes)
         self._workers: dict[str, str] = {}  # who got each task last
         self._open: list[str] = []  # handed out, and not reported since
+        self._done: set[str] = set()  # whose `Done` has reached the coordinator
+        self._reported: set[tuple[str, str]] = (
+            set()
+        )  # each task with the workers that have sent a report since getting it
+        self._heard: set[tuple[str, str]] = set()  # those of them whose report has arrived
+        self._completers: dict[str, set[str]] = {}  # the workers that have ever sent `Done` for each task
+        self._maps: list[str] = []  # of the job
+        self._reduces: list[str] = []
         self._repeated: dict[str, None] = {}
         self._outages: set[str | None] = set()  # at each reassignment, a server that was not running, if any
         self._early = ""
@@ -64,21 +72,39 @@ class Tasks(Teller):
         if event.kind not in ("deliver", "timer"):
             return None
         turn = SILENT
-        if said and event.message is not None:
-            turn = self._arrival(self.reading.messages[event.message], said)
-        for m in self.facts.sent_in.get(event.id, ()):
-            if m.type == "Run" and m.copy_of is None:
-                turn = self._hand_out(as_written(m.fields.get("task")), m.target)
+        if said and event.kind == "deliver":
+            turn = self._arrival(self.reading.messages[event.message or 0], said)
+        for m in self.facts.sent_by(event):
+            task = as_written(m.fields.get("task"))
+            if m.type == "Run":
+                turn = self._hand_out(task, m.target)
+            if m.type in ("Done", "Missing"):
+                self._reported.add((task, m.source))
+            if m.type == "Done":
+                self._completers.setdefault(task, set()).add(m.source)
         return turn
 
+    def _note_arrival(self, m: MessageRecord) -> None:
+        task = as_written(m.fields.get("task"))
+        if m.type == "Job":
+            self._maps, self._reduces = m.fields["maps"], m.fields["reduces"]
+        if m.type == "Done":
+            self._done.add(task)
+        if m.type in ("Done", "Missing"):
+            self._heard.add((task, m.source))
+            if task in self._open:
+                self._open.remove(task)
+
+    def _undone(self, tasks: list[str]) -> list[str]:
+        return [task for task in tasks if task not in self._done]
+
     def _arrival(self, m: MessageRecord, said: Said) -> Said:
-        if m.type in ("Done", "Missing") and m.fields.get("task") in self._open:
-            self._open.remove(m.fields["task"])
+        self._note_arrival(m)
         if m.type == "Missing":
             return turning(said, "lacks pairs", m.fields.get("worker"), why=True)
         if m.type == "Finished":
             self._is_finished = True
-            unreported = (f"But {task} has not been reported as done." for task in self._open if task.startswith("r"))
+            unreported = (f"But {task} has not been reported as done." for task in self._undone(self._reduces))
             reason = next(unreported, None) or self._why_repeated() or "It may read the output files now."
             headlines = (*self._correct_counts(m.target), said[0])
             return turning(say(headlines, reason), "job finished", major=True, why=True)
@@ -124,48 +150,50 @@ class Tasks(Teller):
         was_open, kind = task in self._open, "map" if task.startswith("m") else "reduce"
         if not was_open:
             self._open.append(task)
-        maps = [other for other in self._open if other.startswith("m")]
-        if kind == "reduce" and maps:
-            self._early = (
-                self._early or f"Reduce task {task} was assigned before map task {maps[0]} was reported as done."
-            )
+        maps = self._undone([other for other in self._workers if other.startswith("m")])
+        if kind == "reduce" and not self._early and (undone := maps or self._undone(self._maps)):
+            self._early = f"Reduce task {task} was assigned before map task {undone[0]} was reported as done."
         if previous is None:
             is_next_phase = kind == "reduce" and sum(not other.startswith("m") for other in self._workers) == 1
             reason = f"It needs all map output. {'Not every' if maps else 'Every'} assigned map task has reported back."
-            return turning(
-                say(f"{worker} is assigned {kind} task {task}", reason),
-                f"{kind} task",
-                task,
-                major=is_next_phase,
-                why=is_next_phase,
+            said = attest(f"{worker} is assigned {kind} task {task}", reason if kind == "reduce" else "")
+            turn = turning(said, f"{kind} task", task, major=is_next_phase, why=is_next_phase)
+        else:
+            self._repeated[task] = None
+            stopped = next(filter(self.scene.condition, self.scene.servers), None)
+            self._outages.add(stopped and f"{stopped} was {self.scene.status_word(stopped)}")
+            really = f"In fact, {self.scene.condition(previous) or f'{previous} is running'}."
+            said = attest(f"{task} is reassigned to {worker}", f"{self._fate(task, previous)} {really}")
+            turn = turning(said, "task again", task, major=True, why=was_open or kind == "map")
+        self._reported.discard((task, worker))
+        self._heard.discard((task, worker))
+        return turn
+
+    def _fate(self, task: str, worker: str) -> str:
+        """Says what the coordinator has heard from the worker that had a task."""
+        if (task, worker) in self._heard:
+            is_only_copy = task.startswith("m") and self._completers.get(task) == {worker}
+            return (
+                f"Its pairs were stored only on {worker}." if is_only_copy else f"{worker} has already reported back."
             )
-        self._repeated[task] = None
-        stopped = next(filter(self.scene.condition, self.scene.servers), None)
-        self._outages.add(stopped and f"{stopped} was {self.scene.status_word(stopped)}")
-        reason = f"{previous} has {'not' if was_open else 'already'} reported back."
-        if kind == "map" and not was_open:
-            reason = f"Its pairs were stored only on {previous}."
-        reason += f" In fact, {self.scene.condition(previous) or f'{previous} is running'}."
-        return turning(
-            say(f"{task} is reassigned to {worker}", reason),
-            "task again",
-            task,
-            major=True,
-            why=was_open or kind == "map",
-        )
+        if (task, worker) in self._reported:
+            return f"{worker}'s report has not arrived."
+        return f"{worker} has not reported back."
 
     def tell_situation(self) -> str | None:
         if self._early:
-            return self._early
-        if self._is_finished and self._open:
-            return (
-                f"The job counts as finished, but {self._workers[self._open[0]]} has not reported {self._open[0]} as "
-                "done."
-            )
-        if self._is_finished:
-            repeated = listed(list(self._repeated)) if len(self._repeated) <= 4 else "several tasks"
-            return f"The job is finished, with {repeated or 'no tasks'} reassigned."
-        for task in self._open:
-            if why := self.scene.condition(self._workers[task]):
-                return f"{why} and has not reported {task} as done."
-        return None
+            return Attested(self._early)
+        awaited = [(task, self._workers[task]) for task in self._open]
+        silent = [(task, worker) for task, worker in awaited if (task, worker) not in self._reported]
+        if not self._is_finished:
+            for task, worker in silent:
+                if why := self.scene.condition(worker):
+                    return Attested(f"{why} and has not reported {task} as done.")
+            return None
+        if silent:
+            task, worker = silent[0]
+            return Attested(f"The job counts as finished, but {worker} has not reported {task} as done.")
+        if undone := self._undone(self._reduces):
+            return Attested(f"The job counts as finished, but no report that {undone[0]} is done has arrived.")
+        repeated = listed(list(self._repeated)) if len(self._repeated) <= 4 else "several tasks"
+        return Attested(f"The job is finished, with {repeated or 'no tasks'} reassigned.")

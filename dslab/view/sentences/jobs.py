@@ -5,9 +5,9 @@ from __future__ import annotations
 from dslab.sim import Event, MessageRecord, Trace
 from dslab.sim.wording import listed
 
-from ..scene import changed_state, ignored
-from ..words import Kind, Said, as_written, say, shorten
-from .teller import Facts, Teller
+from ..scene import NodeScene, changed_state, ignored
+from ..words import Kind, Said, as_written, attest, say, shorten
+from .teller import Facts, Teller, with_fact
 
 
 class Jobs(Teller):
@@ -18,6 +18,8 @@ class Jobs(Teller):
         self.client = next((self.scene.nodes[name] for name in self.scene.clients if name in nodes), None)
         self.coordinator = _coordinator_of(self.reading.trace)
         self._job_events = _job_events(self.reading.trace)
+        self._job_has_ended = False     # its message has arrived or is lost
+        self._has_assigned = False
 
     def tell_event(self, event: Event) -> Said | None:
         if self.client is None:
@@ -29,12 +31,10 @@ class Jobs(Teller):
         if event.kind in ("invoke", "complete") and "job" in words:
             return say(f"{event.node} does not send a request",
                        "This client only submits its job and does not accept commands.")
-        if event.node == self.coordinator and not self.client.fields.get("finished"):
-            if event.kind == "crash":
-                return say("The coordinator crashes",
-                           f"The job in its memory is lost, and {self.client.id} does not resubmit it.")
-            if event.kind == "restart":
-                return say("The coordinator restarts", "The job is lost, unless the coordinator has saved it on disk.")
+        if event.kind in ("deliver", "drop") and self.reading.messages[event.message or 0].type == "Job":
+            self._job_has_ended = True
+        if event.node == self.coordinator and event.kind in ("crash", "restart"):
+            return self._outage(event, self.client)
         if event.kind == "drop" and event.message is not None:
             lost = self.reading.messages[event.message]
             if "chunks" in words and lost.type == "Put" and not self.scene.obstacle(lost.source, lost.target):
@@ -49,19 +49,60 @@ class Jobs(Teller):
         else:
             told = self._task(event, me, m, sent)
         if told and self.facts.unreached(me, [record.target for record in sent if record.type == sent[0].type]):
-            return told.with_reason(self.facts.sends(event, me))
+            return with_fact(told, self.facts.sends(event, me))
         return told
+
+    def _outage(self, event: Event, client: NodeScene) -> Said | None:
+        """Tells what the coordinator's crash or restart means for a job that is under way."""
+        if not self._job_has_ended or client.fields.get("finished") is not False:
+            return None
+        if event.kind == "restart":
+            return attest("The coordinator restarts", "The job is lost, unless the coordinator has saved it on disk.")
+        resubmits = "" if self.facts.is_users(client.id) else f", and {client.id} does not resubmit it"
+        return attest("The coordinator crashes", f"The job in its memory is lost{resubmits}.")
 
     def _task(self, event: Event, me: str, m: MessageRecord | None, sent: list[MessageRecord]) -> Said | None:
         if me == self.coordinator:
-            told = _coordinator(m, sent)
-            jobless = not sent and not _has_job(self._job_events, event.id)
-            return told.with_reason("The coordinator has no job, so it has no tasks to assign.") if jobless else told
+            return self._coordination(event, m)
+        state = self.scene.nodes[me].state
         if m is None:
-            return _worker_timer(me, event.detail, sent, self.scene.nodes[me].state.get("task"))
+            return _worker_timer(me, event.detail, sent, state.get("task"))
         if m.type in ("Write", "Rename"):
-            return _store(m, bool(changed_state(event)))
-        return _worker(me, m, sent, self.scene.nodes[me].state.get("task"))
+            return _store(m, bool(changed_state(event)), "temporary" in state)
+        if m.type == "Run":
+            return _assignment(me, m.fields["task"], state.get("task"), "task" in changed_state(event))
+        return _worker(me, m, sent, state.get("task"))
+
+    def _coordination(self, event: Event, m: MessageRecord | None) -> Said:
+        sent = self.facts.sent_by(event)
+        runs = [f"{_code(record.fields['task'])} to {record.target}" for record in sent if record.type == "Run"]
+        client = next((record.target for record in sent if record.type == "Finished"), None)
+        headline, reason = self._occasion(m)
+        if client:
+            reason = f"The coordinator tells {client} that the job is finished."
+        elif runs:
+            reason = f"The coordinator assigns {listed(runs)}."
+        elif not sent and not _has_job(self._job_events, event.id):
+            reason = "The coordinator has no job, so it has no tasks to assign."
+            if self.facts.is_users(event.node):  # it may have saved the job on disk
+                reason = "No job has reached the coordinator since it started."
+        self._has_assigned |= bool(runs)
+        return attest(headline, reason, "" if m else Kind.TIMER)
+
+    def _occasion(self, m: MessageRecord | None) -> tuple[str, str]:
+        """Returns the headline of a coordinator's step, and a reason for the case that it hands out nothing."""
+        idles = "It does not assign a task in this step."
+        if m is None:
+            return "The coordinator's timer expires", idles
+        task, is_users = m.fields.get("task"), self.facts.is_users(m.source)
+        return {
+            "Job": ("The job reaches the coordinator", idles if self._has_assigned else "No task has run yet."),
+            "Idle": (f"{m.source}'s request for work arrives", "The coordinator does not assign it a task for now."),
+            "Done": (f"{m.source} reports that {task} is done",
+                     "" if is_users else "A worker sends this report only once."),
+            "Missing": (f"{m.source} reports that {task} is missing pairs",
+                        "" if is_users else f"They did not arrive from {m.fields.get('worker')}."),
+        }.get(m.type, (f"The coordinator hears from {m.source}", idles))
 
 
 def lost_job(trace: Trace) -> str | None:
@@ -131,29 +172,23 @@ def _append_timer(me: str, timer: str) -> Said | None:
             "retry": say(f"{me} asks the master again", "It has waited a second without a reply.")}.get(timer)
 
 
-def _coordinator(m: MessageRecord | None, sent: list[MessageRecord]) -> Said:
-    runs = [f"{_code(one.fields['task'])} to {one.target}" for one in sent if one.type == "Run"]
-    client = next((record.target for record in sent if record.type == "Finished"), None)
-    does = (f"The coordinator tells {client} that the job is finished." if client else
-            f"The coordinator assigns {listed(runs)}." if runs else "")
-    if m is None:
-        return say("The coordinator's timer expires", does or "It does not assign a task in this step.", Kind.TIMER)
-    task = m.fields.get("task")
-    headline, otherwise = {
-        "Job": ("The job reaches the coordinator", "No task has run yet."),
-        "Idle": (f"{m.source}'s request for work arrives", "The coordinator does not assign it a task for now."),
-        "Done": (f"{m.source} reports that {task} is done", "A worker sends this report only once."),
-        "Missing": (f"{m.source} reports that {task} is missing pairs",
-                    f"They did not arrive from {m.fields.get('worker')}."),
-    }.get(m.type, (f"The coordinator hears from {m.source}", "It does not assign a task in this step."))
-    return say(headline, does or otherwise)
-
-
-def _store(m: MessageRecord, changed: bool) -> Said:
+def _store(m: MessageRecord, changed: bool, shows_all_files: bool) -> Said:
     if m.type == "Write":
         return say(f"{m.source} writes {_code(m.fields['line'])}", f"The line goes into the file `{m.fields['file']}`.")
-    return say(f"{m.source} asks to rename its file to `{m.fields['to']}`",
-               f"`{m.fields['file']}` replaces any file of that name." if changed else "This does not change any file.")
+    reason = "This does not change any file." if shows_all_files else ""
+    if changed:
+        reason = f"`{m.fields['file']}` replaces any file of that name."
+    return say(f"{m.source} asks to rename its file to `{m.fields['to']}`", reason)
+
+
+def _assignment(me: str, task: object, running: object, has_switched: bool) -> Said:
+    """Tells that a worker gets a task. A coordinator may send one to a worker that is busy."""
+    if running != task or not has_switched:
+        is_busy = running not in (None, "none")
+        return say(f"{me} is asked to run {_code(task)}", f"It is already running {_code(running)}." if is_busy else "")
+    return say(f"{me} starts task {_code(task)}",
+               "A map task turns one line of input into key-value pairs." if str(task).startswith("m")
+               else "A reduce task first fetches its pairs from the workers that produced them.")
 
 
 def _worker_timer(me: str, timer: str, sent: list[MessageRecord], task: object) -> Said | None:
@@ -162,7 +197,8 @@ def _worker_timer(me: str, timer: str, sent: list[MessageRecord], task: object) 
     if timer == "map":
         return say(f"{me} completes {sent[0].fields['task']}", "The pairs stay on this worker.")
     if timer == "reduce":
-        return say(f"{me} has added up the pairs for {task}", "Now it sends its result to the store, line by line.")
+        return say(f"{me} has added up the pairs{f' for {task}' if task else ''}",
+                   "Now it sends its result to the store, line by line.")
     if timer == "fetch" and sent and sent[0].type == "Missing":
         return say(f"{me} gives up on {sent[0].fields['task']}",
                    f"It cannot fetch the pairs from {sent[0].fields['worker']}.")
@@ -172,10 +208,6 @@ def _worker_timer(me: str, timer: str, sent: list[MessageRecord], task: object) 
 def _worker(me: str, m: MessageRecord, sent: list[MessageRecord], task: object) -> Said | None:
     if m.type == "Finished":
         return say(f"{me} learns that the job is finished", "The coordinator has told it so.")
-    if m.type == "Run":
-        return say(f"{me} starts task {_code(m.fields['task'])}",
-                   "A map task turns one line of input into key-value pairs." if str(m.fields["task"]).startswith("m")
-                   else "A reduce task first fetches its pairs from the workers that produced them.")
     if m.type == "Fetch":
         return say(f"{m.source} asks {me} for its pairs",
                    f"The pairs for {m.fields['task']} are sent back." if sent else f"{me} does not have them.")
@@ -186,5 +218,5 @@ def _worker(me: str, m: MessageRecord, sent: list[MessageRecord], task: object) 
     if m.type == "Written" and sent:
         return say(f"{me} learns that its line was written",
                    "That was the last line, so it asks the store to rename the file." if sent[0].type == "Rename" else
-                   f"It sends the next line of {task}.")
+                   f"It sends the next line{f' of {task}' if task else ''}.")
     return None

@@ -64,7 +64,9 @@ class Pings(Teller):
     def tell_situation(self) -> str | None:
         for me in filter(self.scene.is_up, self.nodes):
             suspects = self.scene.nodes[me].fields.get("suspects")
-            if isinstance(suspects, list) and suspects:
+            if not isinstance(suspects, list):
+                return None
+            if suspects:
                 return suspicion(self.scene, me, suspects[0])
         return no_suspicion(self.scene)
 

@@ -11,14 +11,17 @@ from ..words import Said, counted, say
 from .teller import Facts, SoleTeller, turning
 
 
-def tell_request(facts: Facts, event: Event, node: NodeScene, request: str) -> Said:
-    """Tells a step in which a node sends or gets a request, or the reply to it."""
+def tell_request(facts: Facts, event: Event, node: NodeScene, request: str) -> Said | None:
+    """Tells a step in which a node sends or gets a request, or the reply to it. Only servers show a `load`."""
     sent = next(reversed(facts.sent_in.get(event.id, [])), None)
     got = None if event.message is None else facts.reading.messages[event.message]
     if "load" in node.fields:
         does = "finishes" if got is None else "rejects" if sent else "accepts"
         load = node.fields["load"]
         return say(f"{node.id} {does} {request}", f"It now has {load or 'no'} request{'s' * (load != 1)} to handle.")
+    is_serving = sent is None or sent.type != "Request"
+    if is_serving and (got is None or got.type == "Request"):
+        return None
     if got is None:
         balancer = facts.sent_in[event.id][-1].target
         return say(f"The users send {request}",
@@ -66,7 +69,7 @@ class Queues(SoleTeller):
         me, sent = str(event.node), next(reversed(self.facts.sent_in.get(event.id, [])), None)
         load = self.scene.nodes[me].fields.get("load")
         if not isinstance(load, int):
-            return self._choice(event, sent.target, said) if sent else None
+            return self._choice(event, sent.target, said) if sent and sent.type == "Request" else None
         self._received[me] += 1
         if sent and not sent.fields.get("ok", True):
             self._limit = f"{me} has rejected requests."
@@ -83,10 +86,12 @@ class Queues(SoleTeller):
     def _choice(self, event: Event, chosen: str, said: Said) -> Said:
         """Compares a balancer's choice with round robin."""
         nodes = self.scene.nodes
-        due = next((name for name in self._in_turn if isinstance(nodes[name].fields.get("load"), int)), chosen)
+        due = next((name for name in self._in_turn if isinstance(nodes[name].fields.get("load"), int)), None)
+        if due is None:
+            return turning(said, "balances", chosen)
         self._in_turn.sort(key=lambda name: name == chosen)
         gap, self._passed_us = (event.time_us - self._passed_us) // 1000, event.time_us
-        load, other = nodes[chosen].fields.get("load"), nodes[due].fields.get("load", 0)
+        load, other = nodes[chosen].fields.get("load"), nodes[due].fields["load"]
         if isinstance(load, int) and load < other:
             self._limit = self._limit or f"{event.node} has skipped {due} for a server with a shorter queue."
             reason = (f"It is {due}'s turn, but {due} has {counted(other, 'request')} and {chosen} has "

@@ -25,29 +25,19 @@ class Rounds(Teller):
             if name in changed and fields[name] is not None:
                 return self._decides(event, node, brief(fields[name]))
         if "round" in changed and "step" in fields:
-            value = brief(fields.get("value"))
-            if not old.get("round"):
-                said = say(f"{me} starts out preferring `{value}`", "It tells the others and waits for their values.")
-                return turning(said, "prefers", value)
-            reason = (
-                "No proposal that it received had a value, so it tossed a coin."
-                if fields.get("tossed")
-                else f"A server proposed `{value}`, so {me} adopts that value."
-            )
-            said = say(f"{me} moves to round {fields['round']} with `{value}`", reason)
-            return turning(said, "next round", bool(fields.get("tossed")), why=True)
+            return self._new_round(node, is_first=not old.get("round"))
         if "step" in changed and fields["step"] == "propose" and isinstance(fields.get("proposals"), dict):
             mine = _latest(fields["proposals"]).get(me)
+            in_round = f" in round {fields['round']}" if "round" in fields else ""
             if mine is None:
-                said = say(f"{me} proposes nothing in round {fields.get('round')}",
-                           "It did not see a majority for any value.")
+                said = say(f"{me} proposes nothing{in_round}", "It did not see a majority for any value.")
                 return turning(said, "proposes nothing", why=True)
-            headline = f"{me} proposes `{brief(mine)}` in round {fields.get('round')}"
+            headline = f"{me} proposes `{brief(mine)}`{in_round}"
             return turning(say(headline, "A majority of the servers prefer this value."), "proposes", mine, why=True)
         if ("reports" in changed or "proposals" in changed) and event.message is not None:
             record = self.reading.messages[event.message]
             sent = record.fields.get("value")
-            if "proposals" in changed and "proposals" in fields:
+            if record.type == "Proposal":
                 what = "proposes nothing" if sent is None else f"proposes `{brief(sent)}`"
             else:
                 what = f"prefers `{brief(sent)}`"
@@ -61,6 +51,21 @@ class Rounds(Teller):
                 return say(f"{me} receives a proposal from {record.source}",
                            f"It is for round {record.fields.get('round')}, and {me} no longer needs it.", Kind.ARRIVAL)
         return None
+
+    def _new_round(self, node: NodeScene, is_first: bool) -> Said:
+        me, fields = node.id, node.fields
+        if "value" not in fields:
+            return turning(say(f"{me} moves to round {fields['round']}", ""), "next round")
+        value, reason = brief(fields["value"]), ""
+        if is_first:
+            said = say(f"{me} starts out preferring `{value}`", "It tells the others and waits for their values.")
+            return turning(said, "prefers", value)
+        if fields.get("tossed"):
+            reason = "No proposal that it received had a value, so it tossed a coin."
+        elif "tossed" in fields:
+            reason = f"A server proposed `{value}`, so {me} adopts that value."
+        said = say(f"{me} moves to round {fields['round']} with `{value}`", reason)
+        return turning(said, "next round", bool(fields.get("tossed")), why=True)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said is None or event.kind not in ("deliver", "timer") or event.node not in self.nodes:
@@ -114,7 +119,8 @@ class Rounds(Teller):
             return say(f"{node.id} decides on `{what}`", "It works this out from the values that it has received.")
         if event.message is None:
             return say(f"{node.id} decides on `{what}`", self.facts.sends(event, node.id) or "Its timer has expired.")
-        return say(f"{node.id} decides on `{what}`", "It has received this value from enough servers.")
+        reason = "It has received this value from enough servers." if "decided" in node.fields else ""
+        return say(f"{node.id} decides on `{what}`", reason)
 
     def _hears_of(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         before = old.get("heard") if isinstance(old.get("heard"), dict) else {}

@@ -33,7 +33,8 @@ class Shops(Teller):
             return turning(said, "replies", node.id, how, refuses, major=how != "majority", why=True, times=4)
         for client, (_, command, tries) in _new(node, old, "asking"):
             leader = node.fields.get("leader")
-            way = ("It does not know of a leader, so it will try again." if not leader else
+            way = ("" if "leader" not in node.fields else
+                   "It does not know of a leader, so it will try again." if not leader else
                    "The request is in its log, but not yet committed." if leader == node.id else
                    self.facts.unless_stopped(node.id, leader, f"It forwards {client}'s request to {leader}",
                                              as_it=True))
@@ -49,14 +50,16 @@ class Shops(Teller):
             return self._refusal(event, self.facts.sender(self.reading.events[event.cause]))
         if not isinstance(said, TurningPoint) or said.series != "replies" or not said.major:
             return None
-        return said.retold(said.with_reason((f"{said[1]} Its replica {self._replica(str(event.node))}.", said[1])))
+        replica = self._replica(str(event.node))
+        return said.retold(said.with_reason((f"{said[1]} Its replica {replica}.", said[1]))) if replica else None
 
     def _refusal(self, event: Event, server: str | None) -> Said | None:
         """Ends the story of a request that a server without a majority has refused."""
         if server is None or not self.scene.is_up(server) or self.scene.reaches_majority(server):
             return None
         client = str(event.node)
-        reason = f"{server} cannot reach a majority, and its replica {self._replica(server)}."
+        replica = self._replica(server)
+        reason = f"{server} cannot reach a majority{f', and its replica {replica}' if replica else ''}."
         said = say(f"{client} receives a refusal from {server}", reason, Kind.ARRIVAL)
         answered = self._answered_at_once.get((server, client))
         refused = self._commands.get(client)
@@ -64,8 +67,10 @@ class Shops(Teller):
             said = say((f"{server} answered `{answered}` at once, but not `{refused}`", said[0]), reason)
         return turning(said, "refused", event.id, major=True, why=True)
 
-    def _replica(self, server: str) -> str:
+    def _replica(self, server: str) -> str | None:
         """Says which sales a server knows of, and which it has missed."""
+        if any("store" not in self.scene.nodes[name].fields for name in self.nodes):
+            return None
         sold = self.scene.nodes[server].fields["store"]
         missed = sorted({seat for name in self.nodes for seat in self.scene.nodes[name].fields["store"]} - {*sold})
         replica = f"shows {listed(list(sold)) or 'no seat'} as sold"

@@ -6,7 +6,7 @@ from typing import Any
 
 from dslab.sim import Event, MessageRecord
 
-from ..words import Kind, Said, as_written, say, shorten
+from ..words import Attested, Kind, Said, as_written, attest, say, shorten
 from .teller import SILENT, Facts, Teller, turning
 
 
@@ -29,48 +29,58 @@ class Times(Teller):
             return SILENT     # it belongs to the set-up, which the lesson describes
         if event.kind not in ("start", "timer", "deliver"):
             return None
-        state = self.scene.nodes[event.node or ""].state
+        state = self._state(event)
         if event.node in self.nodes:
             if event.kind == "start":
-                return say("The client and the time server start", "The lab's own time is the true time.")
+                return attest("The client and the time server start", "The lab's own time is the true time.")
             does, name = ("receives a query", "t2") if event.kind == "deliver" else ("replies", "t3")
             clock, time = state.get("clock"), event.time_us / 1000
             wrong = isinstance(clock, int | float) and abs(clock - time) >= 1
             truth = f", but the true time is {time:.0f}" if wrong else ""
-            said = say(f"The server {does}", f"Its clock shows {name} = {_ms(clock)}{truth}.",
-                       Kind.ARRIVAL if event.kind == "deliver" else "")
+            reason = "" if clock is None else f"Its clock shows {name} = {_ms(clock)}{truth}."
+            said = say(f"The server {does}", reason, Kind.ARRIVAL if event.kind == "deliver" else "")
             return turning(said, "wrong server", why=True) if wrong else said
         if event.kind == "deliver":
             reply = self.reading.messages[event.message or 0]
+            if reply.source not in self.nodes:
+                return None
             if isinstance(t3 := reply.fields.get("t3"), int | float):
                 self._server_error_ms = round(t3 - reply.sent_us / 1000)
             return self._time_reply(event, state)
         if event.kind == "start":
             return None
-        if event.detail == "display":
-            return _interval(state.get("display"), event.time_us / 1000)
-        if (sent := self.facts.sent_in.get(event.id)) and "t1" in (fields := sent[-1].fields):
-            silence = self._why_no_reply(sent[-1])
-            return say("The client asks for the time", f"The query carries t1 = {_ms(fields['t1'])}{silence}.")
+        if event.detail == "display" and "display" in state:
+            return _interval(state["display"], event.time_us / 1000)
+        if queries := [m for m in self.facts.sent_by(event) if m.target in self.nodes and "t1" in m.fields]:
+            t1, silence = _ms(queries[-1].fields["t1"]), self._why_no_reply(queries[-1])
+            return attest("The client asks for the time", f"The query carries t1 = {t1}{silence}.")
         if {"waiting", "wall", "monotonic"} <= set(state):
             return say("The client checks its clocks" if state["waiting"] else "The client gives up",
                        f"Its wall clock has advanced {state['wall']} ms and its monotonic clock {state['monotonic']} "
                        "ms.")
         return None
 
+    def _state(self, event: Event) -> dict[str, Any]:
+        """Returns the attributes whose meaning is known. Of a user's client, the task fixes only `display`."""
+        state = self.scene.nodes[event.node or ""].state
+        if self.facts.is_users(event.node) and event.node not in self.nodes:
+            return {"display": state["display"]} if "display" in state else {}
+        return state
+
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if event.kind == "restart" and "average" in self.scene.nodes[str(event.node)].state:
+        if event.kind == "restart" and "average" in self._state(event):
             self._replies, self._excesses_us, self._situation = 0, [], None
         if said is None or event.kind not in ("timer", "deliver"):
             return None
-        state = self.scene.nodes[event.node or ""].state
+        state = self._state(event)
         if event.message is not None:
-            return self._measure(self.reading.messages[event.message], state, said)
+            m = self.reading.messages[event.message]
+            return None if m.source == m.target else self._measure(m, state, said)
         if event.node in self.nodes:
             return None
         if event.detail == "display":
-            return self._interval_turn(said, state.get("display"), event.time_us / 1000)
-        if all(isinstance(state.get(clock), int) for clock in ("wall", "monotonic")):
+            return self._interval_turn(event, said, state.get("display"))
+        if "waiting" in state and all(isinstance(state.get(clock), int) for clock in ("wall", "monotonic")):
             ahead, waits = state["wall"] - state["monotonic"], state.get("waiting")
             counted = "as much as" if abs(ahead) <= 1 else "more than" if ahead > 0 else "less than"
             self._situation = f"At the last check, the wall clock had advanced {counted} the monotonic clock."
@@ -85,8 +95,10 @@ class Times(Teller):
 
     def tell_situation(self) -> str | None:
         server, situation = self.nodes[0], self._mistake or self._situation
-        is_stopped = situation and self.scene.condition(server)
-        return f"The server is {self.scene.status_word(server)}. {situation}" if is_stopped else situation
+        if not situation or not self.scene.condition(server):
+            return situation
+        with_server = f"The server is {self.scene.status_word(server)}. {situation}"
+        return Attested(with_server) if isinstance(situation, Attested) else with_server
 
     def _measure(self, m: MessageRecord, state: dict[str, Any], said: Said) -> Said | None:
         """Takes a message that has arrived, and compares the times that a reply and its query took."""
@@ -104,7 +116,7 @@ class Times(Teller):
         there, back = (round(((way.end_us or 0) - way.sent_us) / 1000) for way in (query, m))
         took = f"The query took {there} ms and the reply {back} ms"
         if "estimate" not in state:
-            said = say(f"The query sent at {query.sent_us // 1000} ms gets its reply", f"{took}.")
+            said = attest(f"The query sent at {query.sent_us // 1000} ms gets its reply", f"{took}.")
             # If the server's clock is wrong, the delays would distract from the cause of a miss.
             return turning(said, "reply", m.id, why=not self._server_error_ms, times=2)
         effect = f"makes NTP's estimate {abs(back - there) / 2:g} ms too {'low' if back > there else 'high'}"
@@ -118,10 +130,12 @@ class Times(Teller):
         if len(self._excesses_us) == self._replies and (excess := sum(self._excesses_us)):
             slower, way = ("queries", "high") if excess > 0 else ("replies", "low")
             self._situation = f"The {slower} were slower overall, so even the average estimate is too {way}."
-        said = say(f"After {self._replies} samples, the average is {state.get('average')} ms", f"{took}.")
+        if "average" in state:
+            said = say(f"After {self._replies} samples, the average is {state['average']} ms", f"{took}.")
         return turning(said, "sample", m.id, why=self._replies == 2, times=15)
 
-    def _interval_turn(self, said: Said, display: Any, time: float) -> Said:
+    def _interval_turn(self, event: Event, said: Said, display: Any) -> Said:
+        time = event.time_us / 1000
         if not _is_interval(display):
             self._width = None
             return SILENT
@@ -129,16 +143,19 @@ class Times(Teller):
         drift = ", and the clock may have drifted" if before is not None and width > before else ""
         reason = "A new reply has arrived." if self._has_news else f"No new reply has arrived{drift}."
         self._width, self._has_news = width, False
-        self._situation = f"The client's last interval {'contained' if holds else 'missed'} the true time."
+        self._situation = Attested(f"The client's last interval {'contained' if holds else 'missed'} the true time.")
         # The server explains a miss only if its error is in the same direction, and large enough.
         error = self._server_error_ms
         if 0 < display[0] - time <= error or error <= display[1] - time < 0:
-            said = say(f"The server's clock was {abs(error)} ms {'ahead' if error > 0 else 'behind'}",
-                       "The client trusted its reply.")
+            effect = "The client trusted its reply."
+            if self.facts.is_users(event.node):
+                effect = "The interval misses the true time on the same side."
+            said = attest(f"The server's clock was {abs(error)} ms {'ahead' if error > 0 else 'behind'}", effect)
         if before is None or not holds:
             return turning(said, "interval", holds, major=True, why=True)
         does = "widens to" if width > before else "narrows to" if width < before else "keeps its width of"
-        return turning(say(f"The interval {does} {width} ms", reason), f"interval {does}", width.bit_length(), why=True)
+        said = attest(f"The interval {does} {width} ms", reason)
+        return turning(said, f"interval {does}", width.bit_length(), why=True)
 
     def _why_no_reply(self, query: MessageRecord) -> str:
         if self.scene.condition(query.target):
@@ -151,21 +168,23 @@ class Times(Teller):
                        f"Its round-trip delay is {state['round_trip']} ms. The average estimate is "
                        f"{state['average']} ms.")
         fields = self.reading.messages[event.message or 0].fields
-        return say("The client receives a reply",
-                   f"It carries {', '.join(f'{name} = {_ms(value)}' for name, value in fields.items())}.", Kind.ARRIVAL)
+        readings = ", ".join(f"{name} = {_ms(value)}" for name, value in fields.items())
+        return attest("The client receives a reply", f"It carries {readings}.", Kind.ARRIVAL)
 
 
 def _is_interval(display: Any) -> bool:
     return isinstance(display, list) and len(display) == 2 and all(type(end) is int for end in display)
 
 
-def _interval(display: Any, time: float) -> Said:
+def _interval(display: Any, time: float) -> Said | None:
+    if display is None:
+        return attest("The client has no interval", f"It tried to compute one at true time {time:.0f} ms.")
     if not _is_interval(display):
-        return say("The client has no interval", f"It tried to compute one at true time {time:.0f} ms.")
+        return None
     earliest, latest = display
     width = f"The interval is {latest - earliest} ms wide" if earliest <= latest else "The interval is empty"
-    return say((f"The interval at {time:.0f} ms is [{earliest}, {latest}]", "The client computes its interval"),
-               f"{width}. The true time lies {'inside' if earliest <= time <= latest else 'outside'} it.")
+    return attest((f"The interval at {time:.0f} ms is [{earliest}, {latest}]", "The client computes its interval"),
+                  f"{width}. The true time lies {'inside' if earliest <= time <= latest else 'outside'} it.")
 
 
 def _ms(value: object) -> str:

@@ -8,9 +8,9 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Kind, Said, say
-from .chats import lines_of, quoted
-from .teller import Facts, Teller, TurningPoint, turning
+from ..words import Attested, Kind, Said, attest
+from .chats import has_window, lines_of, quoted
+from .teller import Facts, Teller, TurningPoint, turning, with_fact
 
 
 class Vectors(Teller):
@@ -21,33 +21,44 @@ class Vectors(Teller):
         self._last_written: dict[str, Any] = {}
         self._relation: str | None = None
         self._found_concurrent = False
+        self._known: set[tuple[str, str]] = set()       # each peer with each text that it has written or received
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
-        me, clock = node.id, node.fields.get("clock")
-        if not _is_vector(clock):
-            return None
-        shown = [line for line in lines_of(node.fields) if line not in lines_of(old)]
-        received = {} if event.message is None else self.reading.messages[event.message].fields
-        line = received if "text" in received else next(iter(shown), {})
+        me, is_arrival = node.id, event.message is not None and "text" in self.reading.messages[event.message].fields
+        if is_arrival:
+            line = self.reading.messages[event.message or 0].fields
+        else:
+            line = next((m.fields for m in self.facts.sent_by(event) if m.fields.get("author") == me), {})
         if "text" not in line or not _is_vector(line.get("stamp")):
             return None
-        text, stamp = quoted(line["text"]), line["stamp"]
-        if "text" not in received:
-            if "hold_back" not in node.shown_as:
-                self._compare(me, line, lines_of(old))
-            return say(f"{me} writes {text}", f"The message carries the timestamp {stamp}.")
-        if "hold_back" not in node.shown_as:
-            said = say((f"{me} receives {text}, stamped {stamp}", f"{me} receives {text}"),
-                       f"{me}'s clock goes from {old.get('clock')} to {clock}.", Kind.ARRIVAL)
-            return turning(said, "merges clocks", me, text, why=True, times=4)
-        if freed := [quoted(other["text"]) for other in shown if other["text"] != line["text"]]:
-            said = say(f"{me} receives {text}", (f"Now the window also shows {listed(freed)}, which had to wait.",
-                                                 "Now the window also shows messages that had to wait."), Kind.ARRIVAL)
+        is_new = (me, str(line["text"])) not in self._known
+        self._known.add((me, str(line["text"])))
+        text, stamp, clock = quoted(line["text"]), line["stamp"], node.fields.get("clock")
+        if not is_arrival:
+            if is_new and "hold_back" not in node.shown_as:
+                self._compare(me, line)
+            return attest(f"{me} writes {text}", f"The message carries the timestamp {stamp}.") if is_new else None
+        if "hold_back" in node.shown_as:
+            return self._hold_or_show(node, old, line)
+        if not (_is_vector(clock) and _is_vector(old.get("clock"))):
+            return None
+        said = attest((f"{me} receives {text}, stamped {stamp}", f"{me} receives {text}"),
+                      f"{me}'s clock goes from {old['clock']} to {clock}.", Kind.ARRIVAL)
+        return turning(said, "merges clocks", me, text, why=True, times=4)
+
+    def _hold_or_show(self, node: NodeScene, old: dict[str, Any], line: dict[str, Any]) -> Said | None:
+        me, text = node.id, quoted(line["text"])
+        shown = [other["text"] for other in lines_of(node.fields) if other not in lines_of(old)]
+        if freed := [quoted(other) for other in shown if other != line["text"] and (me, str(other)) in self._known]:
+            reasons = (f"Now the window also shows {listed(freed)}, which had to wait.",
+                       "Now the window also shows messages that had to wait.")
+            said = attest(f"{me} receives {text}", reasons, Kind.ARRIVAL)
             return turning(said, "releases", me, major=True, why=True, times=2)
-        if any(held["text"] == line["text"] for held in lines_of(node.fields, "held")):
-            reason = self._lacks(me, clock, line) or f"Its timestamp is {stamp}, and {me}'s clock is {clock}."
-            return turning(say(f"{me} holds back {text}", reason), "holds back", me, major=True, why=True)
-        if shown and not self._relation and _is_vector(old.get("clock")) and self._lacks(me, old["clock"], line):
+        if any(held["text"] == line["text"] for held in _held(node.fields)):
+            clock = f", and {me}'s clock is {node.fields['clock']}" if _is_vector(node.fields.get("clock")) else ""
+            reason = self._lacks(me, node.fields, line) or f"Its timestamp is {line['stamp']}{clock}."
+            return turning(attest(f"{me} holds back {text}", reason), "holds back", me, major=True, why=True)
+        if line["text"] in shown and not self._relation and self._lacks(me, old, line):
             self._relation = f"{me} did not hold back {text}, whose timestamp covers a message that {me} lacked."
         return None
 
@@ -55,27 +66,28 @@ class Vectors(Teller):
         if not isinstance(said, TurningPoint) or said.series != "merges clocks":
             return None
         me, stamp = str(event.node), self.reading.messages[event.message or 0].fields["stamp"]
-        old, clock = self.facts.before[me].get("clock", []), self.scene.nodes[me].fields["clock"]
-        if not _is_vector(old):
+        old, clock = self.facts.before[me]["clock"], self.scene.nodes[me].fields["clock"]
+        if not len(old) == len(stamp) == len(self.scene.servers):
             return None
         merged = [max(counts) + (peer == me) for peer, *counts in zip(self.scene.servers, old, stamp)]
         rule = f": the entrywise maximum, plus 1 for {me}" if clock == merged else f", but merging gives {merged}"
-        return said.retold(said.with_reason((f"The clock becomes {clock}{rule}.", said[1])))
+        return said.retold(with_fact(said, (f"The clock becomes {clock}{rule}.", said[1])))
 
     def tell_situation(self) -> str | None:
         for me in filter(self.scene.is_up, self.nodes):
             fields = self.scene.nodes[me].fields
-            for held in lines_of(fields, "held"):
+            for held in _held(fields):
                 holds, window = f"{me} holds back {quoted(held['text'])}", lines_of(fields)
                 author = self.scene.nodes.get(str(held.get("author")))
                 if author is None or held not in (seen := lines_of(author.fields)):
-                    return f"{holds}."
+                    return Attested(f"{holds}.")
                 if lacking := [line for line in seen[:seen.index(held)] if line not in window]:
-                    return f"{holds} while waiting for {quoted(lacking[0]['text'])}, which {author.id} had seen."
-                return f"{holds}, despite having everything that {author.id} had seen."
-        return self._relation
+                    awaited = quoted(lacking[0]["text"])
+                    return Attested(f"{holds} while waiting for {awaited}, which {author.id} had seen.")
+                return Attested(f"{holds}, despite having everything that {author.id} had seen.")
+        return Attested(self._relation) if self._relation else None
 
-    def _compare(self, author: str, line: dict[str, Any], window: list[dict[str, Any]]) -> None:
+    def _compare(self, author: str, line: dict[str, Any]) -> None:
         """Compares a new line's stamp with the one before, until two are concurrent."""
         last, self._last_written = self._last_written, line
         if not last or self._found_concurrent:
@@ -83,7 +95,8 @@ class Vectors(Teller):
         rises = {new > old for old, new in zip(last["stamp"], line["stamp"]) if new != old}
         first, second = quoted(last["text"]), quoted(line["text"])
         self._relation, self._found_concurrent = None, len(rises) == 2
-        has_seen = last in window       # no line was written between the two, so nothing else can link them
+        # No line was written between the two, so nothing else can link them.
+        has_seen = (author, str(last["text"])) in self._known
         if self._found_concurrent and has_seen:
             self._relation = f"{author} wrote {second} after seeing {first}, but their timestamps are concurrent."
         elif self._found_concurrent:
@@ -91,12 +104,21 @@ class Vectors(Teller):
         elif rises == {True} and has_seen:
             self._relation = f"{first} happened before {second}: the second timestamp dominates the first."
 
-    def _lacks(self, me: str, clock: Any, line: dict[str, Any]) -> str | None:
-        for peer, counted, has in zip(self.scene.servers, line["stamp"], clock):
-            if (needed := counted - (peer == line.get("author"))) > has:
+    def _lacks(self, me: str, fields: dict[str, Any], line: dict[str, Any]) -> str | None:
+        """Compares a line's stamp with the lines in a window, which a wrong clock may have miscounted."""
+        if not has_window(fields):
+            return None
+        authors = [other.get("author") for other in fields["window"]]
+        for peer, counted in zip(self.scene.servers, line["stamp"]):
+            if (needed := counted - (peer == line.get("author"))) > (has := authors.count(peer)):
                 return (f"It depends on {needed} message{'s' * (needed != 1)} from {peer}, but {me} has delivered "
                         f"{has or 'none'}.")
         return None
+
+
+def _held(fields: dict[str, Any]) -> list[dict[str, Any]]:
+    """The lines that a peer holds back. One that its window shows is not among them, even if it is still in `held`."""
+    return [line for line in lines_of(fields, "held") if line not in lines_of(fields)]
 
 
 def _is_vector(value: Any) -> bool:
