@@ -221,7 +221,8 @@ class Agreement(Teller):
             return attest(f"{me} marks sequence number {number} as committed",
                           "It has to execute the lower sequence numbers first." if has_gap else "")
         told = {record.type for record in self.facts.sent_by(event) if str(record.fields.get("sequence")) == number}
-        if self.facts.is_users(me) and told.isdisjoint({"Commit"} if state == "prepared" else {"PrePrepare", "Prepare"}):
+        expected = {"Commit"} if state == "prepared" else {"PrePrepare", "Prepare"}
+        if self.facts.is_users(me) and told.isdisjoint(expected):
             return None
         if state == "prepared":
             count = len(_backers(slot, "prepares")) + 1

@@ -26,7 +26,7 @@ class Votes:
         return arrivals
 
     def received(self, event: Event, me: str, kind: str, number: str = "") -> list[MessageRecord]:
-        """Return the messages of one type that a replica has received up to an event, about a number if they name one."""
+        """Return what a replica has received of one type so far. Give the sequence `number` if the type has one."""
         return [got for got in self._arrivals.get((me, kind, number), ()) if (got.end_event or 0) <= event.id]
 
     def bear_out(self, event: Event, me: str, number: str) -> bool:

@@ -217,7 +217,7 @@ class Acceptors(Choices):
 
 
 class Ballots(Acceptors):
-    """Follows each step, and tells those of proposers and learners. Of their attributes it reads `wish` and `chosen`."""
+    """Follows each step, and tells those of proposers and learners, which may show a `wish` and what is `chosen`."""
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
@@ -289,6 +289,8 @@ class Ballots(Acceptors):
             is_new = got.source not in held.voters
             held.voters.add(got.source)
             if not (is_open and is_new and len(held.values) == 1):
+                return None
+            if not self._record.has_voted(got.source, Proposal(held.ballot, held.values[0])):
                 return None
             verb = "received" if me in self._users and me not in held.voters else "counted"
             return attest(f"{me} learns that {got.source} accepted `{brief(held.values[0])}`",
@@ -378,7 +380,7 @@ class Ballots(Acceptors):
             return turning(said, "mistaken", value, major=True, why=True)
         if value in self._record.chosen_values():
             return attest(f"{me} learns that `{brief(value)}` is chosen", FINAL)
-        return attest(marks, "")
+        return say(marks, "")
 
     def _why_chosen(self, me: str, held: Round, marks: str) -> Said:
         """Say who has accepted a proposer's value, and why a rival value has lost, if there was one."""
@@ -409,7 +411,8 @@ def _accepting(accept: MessageRecord) -> tuple[str, str]:
 
 
 def _accepted_by(held: Round) -> tuple[str, str]:
-    return (f"{listed(sorted(held.voters))} {'have' if len(held.voters) > 1 else 'has'} confirmed {named(held.ballot)}.",
+    verb = "have" if len(held.voters) > 1 else "has"
+    return (f"{listed(sorted(held.voters))} {verb} confirmed {named(held.ballot)}.",
             f"It has {counted(len(held.voters), 'acceptance')} for {named(held.ballot)}.")
 
 

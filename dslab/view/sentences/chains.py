@@ -180,7 +180,7 @@ class Chains(Teller):
         if old.get("role") in CHAIN:
             said = say(f"{node.id} learns that it is out of the chain", "The master has formed a chain without it.")
             return turning(said, "leaves chain", node.id)
-        if "chain" in changed and node.id not in (chain := _members(node.fields["chain"])) and chain:
+        if "chain" in changed and node.role and node.id not in (chain := _members(node.fields["chain"])) and chain:
             return say((f"{node.id} learns of the chain {' → '.join(chain)}", f"{node.id} learns of a new chain"),
                        "It is not part of this chain.")
         return None
@@ -235,7 +235,7 @@ class Chains(Teller):
                 said = say(f"{me} runs operation {run} and replies",
                            backup if view[2] else "It has no backup to wait for.")
                 return turning(said, "runs as primary", why=True)
-            if "tag" not in changed:
+            if "tag" not in changed and self._got(event) != "Transfer":
                 said = say(f"{me} runs operation {run} as backup",
                            "The primary may reply to the client only after this step.")
                 return turning(said, "runs as backup")
@@ -286,7 +286,9 @@ class Chains(Teller):
             return say(f"{me} is now the {role} of the chain", PLACES[role])
         after = dict(pairwise(chain)).get(me)
         if "chain" in changed and chain:
-            reason = self._resending(event, after, updates, old.get("acknowledged", 0)) if after else PLACES[role]
+            reason = PLACES[role]
+            if after and "acknowledged" in old:
+                reason = self._resending(event, after, updates, old["acknowledged"])
             if after and (why := self.scene.obstacle(me, after)):
                 reason = f"It has to pass updates on to {after}, but {why}."
             said = say(f"{me} remains the {role} of the new chain", reason)
@@ -319,7 +321,7 @@ class Chains(Teller):
                            times=2 if role == "tail" else 1)
         known = fields.get("acknowledged")
         if "acknowledged" in changed and isinstance(known, int) and known:
-            if known > self.at_tail:
+            if known > self.at_tail and fields.keys() >= {"chain", "hist"}:
                 return say(f"{me} treats update {known} as acknowledged", "But that update has not reached the tail.")
             return say(f"{me} learns that update {known} reached the tail", "It never has to send this update again.")
         return None

@@ -43,7 +43,7 @@ class Groups(SoleTeller):
         if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
             return None
         me, state, changed = event.node, self.scene.nodes[event.node].state, changed_state(event)
-        if state.get("role") != "leader":
+        if state.get("role") != "leader" or "serves" not in state:
             return None
         replied = self._gets_parcel(event, me) or self._replies(event, me)
         if said is None:

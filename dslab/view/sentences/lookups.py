@@ -120,7 +120,8 @@ class Lookups(Rings):
             return turning(said, "tries replica", asked, why=True, times=2)
         ends = node.fields.get("metric") == "xor" and lookup.get("state") == "found" != was.get("state")
         has_value = event.message is not None and "value" in self.reading.messages[event.message].fields
-        if ends and search.reads and not has_value and owner not in self._holders(lookup["key"]):
+        lacks_key = ends and "keys" in node.fields and owner not in self._holders(lookup["key"])
+        if lacks_key and search.reads and not has_value:
             said = say(f"{me} ends its search for key {key}", why or "No server has returned a value.")
             return turning(said, "lookup fails", key, major=True, why=True, times=2)
         if isinstance(owner, str) and owner != was.get("owner"):
@@ -271,8 +272,8 @@ class Lookups(Rings):
                        f"It joins the ring once {owner} has replied.")
         if xor and search.reads and owner in self._holders(key):
             return say(f"{me} finds key {text} at {owner}", "A read ends at the first server that has the value.")
-        if doubt:
-            return say(f"{me} believes that {'it' if owner == me else owner} owns key {text}", doubt)
+        if doubt or self._true_owner(key) is None:
+            return say(f"{me} believes that {'it' if owner == me else owner} owns key {text}", doubt or "")
         if owner == me:
             return say(f"{me} owns key {text} itself",
                        "No running server is nearer." if xor else "It is the first running server at or after the key.")
@@ -303,6 +304,8 @@ class Lookups(Rings):
             server = self.facts.sender(self.reading.events[event.cause or 0])
             doubt = self._doubt(server or result, result, key)
             return say(f"{event.node} receives the result `{result}`", doubt, Kind.RESULT) if doubt else None
+        if command.startswith("#") and result in self.on_ring:     # the name of an owner, and not a value
+            return None
         if result is not None:
             return attest(f"{event.node} reads the value `{shorten(str(result), 12)}` for `{shown}`",
                           "The operation is complete.", named)

@@ -13,6 +13,7 @@ from .replicas import ROOM, separation, table_in, values_at
 from .teller import SILENT, Facts, Teller, turning
 
 MOST_FOLLOWED = 40      # updates; after more, single ones are no longer named
+READ = frozenset({"state", "value", "seen"})     # every sentence compares these
 DOES = {"inc": "adds {all}", "dec": "subtracts {all}", "add": "adds `{all}`", "remove": "removes `{all}`",
         "write": "writes `{all}`", "give": "gives {rest} the right to subtract {first}",
         "insert": "inserts `{rest}` at position {first}", "delete": "deletes the letter at position {first}"}
@@ -29,7 +30,7 @@ class Merges(Teller):
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         fields, me = node.fields, node.id
-        if "crdt" not in fields:
+        if not fields.keys() >= {"crdt", *READ}:
             return None
         value = _short(fields.get("value"))
         sender = self.facts.sender(event)
@@ -70,7 +71,7 @@ class Merges(Teller):
             said = say(f"{event.node}'s update is rejected",
                        "A replica may spend only the rights that it holds itself.")
             return turning(said, "refuses", major=True, why=has_rights)
-        if event.node not in self.nodes:
+        if event.node not in self.nodes or not self.scene.nodes[event.node].fields.keys() >= READ:
             return None
         fields, old = self.scene.nodes[event.node].fields, self.facts.before.get(event.node, {})
         self.values[event.id] = _short(fields.get("value"))
@@ -194,7 +195,7 @@ class Merges(Teller):
     def tell_situation(self) -> str | None:
         replicas = {name: self.scene.nodes[name].fields for name in self.nodes if self.scene.is_up(name)}
         seen = [_counts(fields.get("seen")) for fields in replicas.values()]
-        if len(seen) < 2 or not any(seen):
+        if len(seen) < 2 or not any(seen) or any("value" not in fields for fields in replicas.values()):
             return None
         if any(counts != seen[0] for counts in seen):
             followed = self.commands.items() if len(self.commands) <= MOST_FOLLOWED else ()

@@ -338,8 +338,8 @@ class Quorums(Teller):
             said = say(f"The write quorum includes {listed(stand_ins)}",
                        f"Stand-ins count too, although the key's replicas are {listed(asked)}.")
         elif acks:
-            said = attest(said[0],
-                          f"It waited for {number_word(len(acks))} of {counted(len(asked), 'replica')}: {listed(acks)}.")
+            share = f"{number_word(len(acks))} of {counted(len(asked), 'replica')}"
+            said = attest(said[0], f"It waited for {share}: {listed(acks)}.")
         return turning(said, "completes", call.get("value"), major=bool(stand_ins) or len(acks) == 1, why=True, times=2)
 
     def _read(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:

@@ -147,7 +147,8 @@ class Rings(Teller):
 
     def _true_owner(self, key: int) -> str | None:
         fields = {name: self.scene.nodes[name].fields for name in self._members()}
-        ways = [(distance(key, at, shown), name) for name, shown in fields.items() for at in positions_of(shown)]
+        ways = [(distance(key, at, shown), name) for name, shown in fields.items() if _shows_distances(shown)
+                for at in positions_of(shown)]
         return min(ways)[1] if ways else None
 
     def _doubt(self, asker: str, named: str, key: int) -> str | None:
@@ -192,8 +193,9 @@ class Rings(Teller):
 
     def _far(self, name: str, key: int) -> int | None:
         scene = self.scene.nodes.get(name)
-        found = [] if scene is None else [distance(at, key, scene.fields) for at in positions_of(scene.fields)]
-        return min(found, default=None)
+        if scene is None or not _shows_distances(scene.fields):
+            return None
+        return min(distance(at, key, scene.fields) for at in positions_of(scene.fields))
 
     # ---- keys
 
@@ -411,6 +413,11 @@ def bits_of(fields: dict[str, Any]) -> int | None:
     bits = fields.get("bits")
     fits = isinstance(bits, int) and not isinstance(bits, bool) and 0 < bits <= 512
     return bits if fits and positions_of(fields) else None
+
+
+def _shows_distances(fields: dict[str, Any]) -> bool:
+    """Whether a node shows enough for `distance`. One with buckets has to name its metric."""
+    return bits_of(fields) is not None and ("metric" in fields or "buckets" not in fields)
 
 
 def positions_of(fields: dict[str, Any]) -> list[int]:

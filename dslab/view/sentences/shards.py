@@ -140,7 +140,7 @@ class Shards(Teller):
                 yield f"It reads at timestamp {at}, so it misses {_code(self.writes[name])} at {timestamp}."
         if missed := {key: newest[key] for key in seen if newest.get(key, seen[key]) != seen[key]}:
             yield f"It misses {_code(missed)}, which should be visible at timestamp {at}."
-        else:
+        elif all(self.scene.nodes[name].fields.keys() >= {"role", "highest", "ledger"} for name in self.scene.servers):
             yield f"It gets the newest versions up to its timestamp {at}."
 
     def _note_decision(self, name: str, timestamp: float) -> None:

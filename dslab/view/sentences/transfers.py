@@ -44,7 +44,7 @@ class Transfers(SoleTeller):
         if "balance" in changed:
             return turning(attest(f"{me} changes its balance", balance), "changes balance", me, why=True)
         if sent and sent.type == "Prepare":
-            return turning(say(f"{me} asks the accounts to vote", self.facts.sends(event, me)), "asks for votes")
+            return turning(say(f"{me} asks the accounts to vote", self.facts.sends(event, me) or ""), "asks for votes")
         if sent and sent.type == "Ask":
             why = self.scene.silence(me, sent.target)
             self._has_asked_in_vain = self.scene.nodes[sent.target].status == "crashed"
