@@ -7,7 +7,7 @@ because it may end differently there than in the parent.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
@@ -54,7 +54,7 @@ class Table:
 
 
 def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, glossed: bool = True,
-         quorums: Mapping[str, int] | None = None) -> bytes:
+         quorums: Mapping[str, int] | None = None, own_words: Collection[str] = ()) -> bytes:
     """The part of a trace from event `first` on.
 
     Args:
@@ -63,6 +63,7 @@ def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, 
         first: how many events are shared with the parent branch.
         glossed: False leaves out the sentences of messages; `pack_words` has them.
         quorums: how many servers each node waits for, where that is known.
+        own_words: the nodes whose caption a user has written.
 
     Returns:
         UTF-8 JSON; static/shared/trace.js decodes it.
@@ -86,7 +87,7 @@ def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, 
         "says": sentences.items,
         "ranks": _ranks(told, first),
     }
-    if tallies := _tallies(reading, quorums or {}, first):
+    if tallies := _tallies(reading, quorums or {}, own_words, first):
         whole["tallies"] = tallies
     return _json(whole)
 
@@ -103,9 +104,16 @@ def _ranks(says: dict[int, Said], first: int) -> dict[int, Rank]:
     return {event: said.rank for event, said in says.items() if event >= first and said.rank != Rank.ORDINARY}
 
 
-def _tallies(reading: Reading, quorums: Mapping[str, int], first: int) -> dict[int, list[dict[str, Any]]]:
-    return {event: [{**tally._asdict(), "text": tally.text} for tally in changed]
-            for event, changed in tallies_of(reading, quorums).items() if event >= first}
+def _tallies(reading: Reading, quorums: Mapping[str, int], own_words: Collection[str],
+             first: int) -> dict[int, list[dict[str, Any]]]:
+    packed = {}
+    for event, changed in tallies_of(reading, quorums).items():
+        if event < first:
+            continue
+        if reading.events[event].node in own_words:
+            changed = [tally.without_topics_words() for tally in changed]
+        packed[event] = [{**tally._asdict(), "text": tally.text} for tally in changed]
+    return packed
 
 
 def _json(value: Any) -> bytes:

@@ -23,6 +23,7 @@ from dslab.sim.records import with_own_states
 from dslab.sim.schedule import Action, to_us
 from dslab.sim.simulation import Simulation
 from dslab.view import announce, pack, read, shared_prefix, survey
+from dslab.view.authors import nodes_with_own_words
 from dslab.view.captions import Wording, node_wording, wording
 from dslab.view.dead_end import dead_end
 from dslab.view.history import Chart
@@ -478,7 +479,8 @@ class Runs:
             if branch.parent and branch.cause:
                 stations = [station["event"] for station in run.survey["stations"]]
                 says = announce(says, run.reading, branch.id, branch.parent, first, branch.cause, stations)
-            options = {"quorums": run.quorums} if packer is pack else {}
+            own_words = nodes_with_own_words(self.system)
+            options = {"quorums": run.quorums, "own_words": own_words} if packer is pack else {}
             run.packed[key] = packer(run.reading, says, first, **options)
         return run.packed[key]
 

@@ -1,5 +1,6 @@
 """A protocol speaks in its own words, in a lab and in the texts that a notebook saves."""
 
+import json
 import re
 
 import pytest
@@ -54,6 +55,22 @@ def test_a_crash_and_the_ending_quote_the_primarys_caption():
     lab = viewstamped_lab([at(100, "crash", node="n1")])
     assert "n1 (primary, view 0) crashes" in all_words(lab)
     assert "At the end, n2 is “primary, view 1”" in lab._storyboard().text
+
+
+class InViews(raft.Server):
+    caption = ("{role=leader?}[crown] primary, view {term}", "view {term}")
+
+
+def test_a_tally_counts_servers_and_gives_none_of_rafts_reasons():
+    rivals = [at(10, "timeout", node=node, timer="election") for node in ("n1", "n2")]
+    lab = Lab(raft.cluster(3, server=InViews), schedule=rivals, until=100)
+    tallies = json.dumps(json.loads(lab._runs.whole(lab._shown_tree())[lab.branch])["tallies"])
+    lanes = lab._run(lab.branch).lanes(None)["json"]
+    for text in (tallies, lanes):
+        assert "2 servers" in text
+        assert "refused" in text
+        assert not re.search(r"\d votes?|voted for", text)
+    assert "term" not in tallies
 
 
 def test_the_browser_learns_which_nodes_have_their_own_words():

@@ -174,9 +174,10 @@ class StepReader:
         if noted is None or (noted.noun, noted.about) != (tally.noun, tally.about):
             noted = tally._replace(counted=(), refusals=())
         self._noted_tallies[node] = tally
+        shown = tally.without_topics_words() if node in self._wording.own_words else tally
         if tally.status == "reached" or (tally.noun == "votes" and tally.counted != noted.counted):
-            step.tallies += (one_line(tally.text),)
-        new = [refusal for refusal in tally.refusals if refusal not in noted.refusals]
+            step.tallies += (one_line(shown.text),)
+        new = [told for told, refusal in zip(shown.refusals, tally.refusals) if refusal not in noted.refusals]
         step.refusals += tuple(one_line(f"no: {server} {reason}") for server, reason in new)
 
     def _name_timer(self, event: Event, step: Step, timer: list[int] | None) -> None:

@@ -46,6 +46,11 @@ class Tally(NamedTuple):
         text = f"{count} {noun} ({', '.join(self.counted)})" if count else f"no {noun}"
         return f"{text}, needs {self.need}" if self.need and self.status == "waiting" else text
 
+    def without_topics_words(self) -> "Tally":
+        """Returns the tally of a server with its own words, which may have neither elections nor terms."""
+        plain = self._replace(refusals=tuple(Refusal(refusal.server, "refused") for refusal in self.refusals))
+        return plain._replace(noun="servers", about="its bid") if self.noun == "votes" else plain
+
 
 class Change(NamedTuple):
     """An event of a server, which may change its tallies."""
