@@ -163,7 +163,10 @@ class LogTurns(LogTeller):
         is_first_of_term = last == 1 or entry_term(self.committed.get(last - 1)) < term
         is_enough = 0 < term == node.term and (copies.is_majority or self.is_course)
         said = attest(headline, f"{copies}, and a majority is enough." if is_enough else f"{copies}.")
-        return turning(said, "commits", entries[-1], why=is_first_of_term and not entries[1:])
+        # Without a reason, the end of a membership change would leave the heading to the change's first commit.
+        command = entries[-1].get("command") if isinstance(entries[-1], dict) else None
+        ends_change = isinstance(command, dict) and "voters" in command
+        return turning(said, "commits", entries[-1], why=ends_change or (is_first_of_term and not entries[1:]))
 
     def _differs(self, node: NodeScene) -> Said | None:
         index, store = index_of(node.fields["last_applied"]), node.fields["store"]
