@@ -346,6 +346,7 @@ CLAIMS = {
     r"The running servers have delivered different messages\.": lambda t: (
         len({t.get(name, "news") for name in t.running()} - {None}) > 1
     ),
+    r"Only some running servers have delivered the message\.": lambda t: only_some(t, None),
     rf"Only some servers have the message(?:: a copy sent to {FEW} was lost)?\.": only_some,
     rf"Only {FEW} ha(?:s|ve) the message\.": lambda t, few: are(few, set(t.running()) - without(t, "news")),
     rf"It has not been sent to {FEW}\.": lambda t, few: are(few, without(t, "news") - {m.target for m in sent(t)}),

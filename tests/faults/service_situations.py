@@ -69,11 +69,10 @@ def chunks(t):
     return {name: t.get(name, "chunk") for name in t.servers if t.get(name, "chunk") is not None}
 
 
-def unreported(t, worker, task, by=None):
-    by = t.event.id if by is None else by
-    runs = [m for m in sent(t, "Run") if m.fields["task"] == task and m.sent_event <= by and m.copy_of is None]
+def unreported(t, worker, task):
+    runs = [m for m in sent(t, "Run") if m.fields["task"] == task and m.copy_of is None]
     reports = [m.end_event for m in ended(t, "Done") if m.fields["task"] == task]
-    return runs and worker in (None, runs[-1].target) and not any(runs[-1].sent_event < at <= by for at in reports)
+    return runs and worker == runs[-1].target and not any(runs[-1].sent_event < at for at in reports)
 
 
 def is_finished(t, tasks):
@@ -142,10 +141,15 @@ CLAIMS = {
         (len(set(map(repr, chunks(t).values()))) > 1) == (how == "differ")
     ),
     r"Reduce task (\w+) was assigned before map task (\w+) was reported as done\.": lambda t, early, task: any(
-        m.fields["task"] == early and unreported(t, None, task, m.sent_event) for m in sent(t, "Run")
+        all(done.end_event > m.sent_event for done in ended(t, "Done") if done.fields["task"] == task)
+        for m in sent(t, "Run")
+        if m.fields["task"] == early
     ),
     r"The job counts as finished, but (\w+) has not reported (\w+) as done\.": lambda t, worker, task: (
         ended(t, "Finished") and unreported(t, worker, task)
+    ),
+    r"The job counts as finished, but no report that (\w+) is done has arrived\.": lambda t, task: (
+        ended(t, "Finished") and all(m.fields["task"] != task for m in ended(t, "Done"))
     ),
     r"The job is finished, with (.*) reassigned\.": is_finished,
     r"((\w+) is (?:down|paused|offline)) and has not reported (\w+) as done\.": lambda t, fault, worker, task: (
