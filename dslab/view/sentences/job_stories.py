@@ -11,6 +11,7 @@ from ..words import Attested, Said, as_written, attest, say, shorten
 from .teller import SILENT, Facts, Teller, turning
 
 GAP = "_"  # a position that a replica has missed
+REPORTS = ("Done", "Missing")
 
 
 class Appends(Teller):
@@ -75,25 +76,28 @@ class Tasks(Teller):
         if said and event.kind == "deliver":
             turn = self._arrival(self.reading.messages[event.message or 0], said)
         for m in self.facts.sent_by(event):
+            if m.type != "Run" and m.type not in REPORTS:
+                continue
             task = as_written(m.fields.get("task"))
             if m.type == "Run":
                 turn = self._hand_out(task, m.target)
-            if m.type in ("Done", "Missing"):
+            if m.type in REPORTS:
                 self._reported.add((task, m.source))
             if m.type == "Done":
                 self._completers.setdefault(task, set()).add(m.source)
         return turn
 
     def _note_arrival(self, m: MessageRecord) -> None:
-        task = as_written(m.fields.get("task"))
         if m.type == "Job":
             self._maps, self._reduces = m.fields["maps"], m.fields["reduces"]
+        if m.type not in REPORTS:
+            return
+        task = as_written(m.fields.get("task"))
+        self._heard.add((task, m.source))
         if m.type == "Done":
             self._done.add(task)
-        if m.type in ("Done", "Missing"):
-            self._heard.add((task, m.source))
-            if task in self._open:
-                self._open.remove(task)
+        if task in self._open:
+            self._open.remove(task)
 
     def _undone(self, tasks: list[str]) -> list[str]:
         return [task for task in tasks if task not in self._done]
@@ -183,16 +187,16 @@ class Tasks(Teller):
     def tell_situation(self) -> str | None:
         if self._early:
             return Attested(self._early)
-        awaited = [(task, self._workers[task]) for task in self._open]
-        silent = [(task, worker) for task, worker in awaited if (task, worker) not in self._reported]
+        for task in self._open:
+            worker = self._workers[task]
+            if (task, worker) in self._reported:
+                continue
+            if self._is_finished:
+                return Attested(f"The job counts as finished, but {worker} has not reported {task} as done.")
+            if why := self.scene.condition(worker):
+                return Attested(f"{why} and has not reported {task} as done.")
         if not self._is_finished:
-            for task, worker in silent:
-                if why := self.scene.condition(worker):
-                    return Attested(f"{why} and has not reported {task} as done.")
             return None
-        if silent:
-            task, worker = silent[0]
-            return Attested(f"The job counts as finished, but {worker} has not reported {task} as done.")
         if undone := self._undone(self._reduces):
             return Attested(f"The job counts as finished, but no report that {undone[0]} is done has arrived.")
         repeated = listed(list(self._repeated)) if len(self._repeated) <= 4 else "several tasks"
