@@ -96,8 +96,8 @@ Lab(quorum.handoff.cluster(4, server=quorum.handoff.Sloppy, clients=3), seed=cas
 # Nodes may crash, restart or pause, and you may disturb the network, timers and clocks. The check refuses actions that
 # erase a disk (as rejoining does) or make a node lie, because those break even a store with ordinary quorums.
 #
-# Any list that works earns 7 points. To earn all 10, use at most four actions (five including that first write). The
-# lab below the checks plays your list even if the attack does not work yet.
+# Any list that works earns 7 points. To earn all 10, use at most four actions. The lab below the checks plays your
+# list even if the attack does not work yet.
 
 # %% name="sloppy-break-it-exercise" tags=["exercise"] points=10 learned="If other servers may stand in, a read can miss a finished write."
 my_partition = [
@@ -170,18 +170,20 @@ my_partition = [
 # %% name="sloppy-break-it-check" tags=["check"] points=7 title="A read misses an acknowledged write"
 import dslab
 
-dslab.judge_schedule("sloppy-break-it", my_partition and [*dslab.quorum.cases.B_IS_ZERO, *my_partition],
+dslab.judge_schedule("sloppy-break-it", my_partition,
                      dslab.quorum.handoff.stage(dslab.quorum.handoff.Sloppy), dslab.quorum.handoff.stage(),
                      seed=1, minutes=15, allowed="crash-recovery",
+                     given=dslab.quorum.cases.B_IS_ZERO,
                      question="which two servers hold the write when it is acknowledged, "
                               "and which two does the read ask?")
 
-# %% name="sloppy-break-it-par" tags=["check"] points=3 title="In five actions or fewer"
+# %% name="sloppy-break-it-par" tags=["check"] points=3 title="In four actions or fewer"
 import dslab
 
-dslab.judge_schedule("sloppy-break-it", my_partition and [*dslab.quorum.cases.B_IS_ZERO, *my_partition],
+dslab.judge_schedule("sloppy-break-it", my_partition,
                      dslab.quorum.handoff.stage(dslab.quorum.handoff.Sloppy), dslab.quorum.handoff.stage(),
-                     seed=1, par=5, minutes=15, allowed="crash-recovery")
+                     seed=1, par=4, minutes=15, allowed="crash-recovery",
+                     given=dslab.quorum.cases.B_IS_ZERO)
 
 # %% [markdown] name="stand-in-own-task" tags=["play"]
 # ### Your attack

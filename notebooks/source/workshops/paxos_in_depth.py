@@ -506,7 +506,7 @@ Lab(paxos.cases.stage(acceptor=paxos.variants.HastyAcceptor), seed=1, schedule=p
 # instead.
 #
 # Any list that works earns 7 points, and one with at most two actions earns all 10. The checks add two actions to start
-# the proposers, so they count your two as four.
+# the proposers, which do not count.
 #
 # <details><summary>Hint</summary>
 #
@@ -576,17 +576,19 @@ my_actions = [
 # %% name="paxos-break-it-check" tags=["check"] points=7 title="Gets two values chosen"
 import dslab
 
-dslab.judge_schedule("paxos-break-it", my_actions and [*dslab.paxos.cases.TWO_BALLOTS, *my_actions],
+dslab.judge_schedule("paxos-break-it", my_actions,
                      dslab.paxos.cases.stage(acceptor=dslab.paxos.variants.HastyAcceptor), dslab.paxos.cases.stage(),
                      seed=1, minutes=10, allowed="crash-recovery",
+                     given=dslab.paxos.cases.TWO_BALLOTS,
                      question="which message must arrive late, and who must have promised what by then?")
 
 # %% name="paxos-break-it-par" tags=["check"] points=3 title="Does so with at most two actions of your own"
 import dslab
 
-dslab.judge_schedule("paxos-break-it", my_actions and [*dslab.paxos.cases.TWO_BALLOTS, *my_actions],
+dslab.judge_schedule("paxos-break-it", my_actions,
                      dslab.paxos.cases.stage(acceptor=dslab.paxos.variants.HastyAcceptor), dslab.paxos.cases.stage(),
-                     seed=1, par=4, minutes=10, allowed="crash-recovery")
+                     seed=1, par=2, minutes=10, allowed="crash-recovery",
+                     given=dslab.paxos.cases.TWO_BALLOTS)
 
 # %% [markdown] name="hasty-flexible-task" tags=["play"]
 # ### Does it have to be a majority?

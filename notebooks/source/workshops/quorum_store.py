@@ -428,8 +428,8 @@ Lab(quorum.cluster(3, clients=3, latency=10, disk=0).expecting(linearizable()), 
 # Nodes may crash, restart or pause, and you may disturb the network, timers and clocks. The check refuses actions that
 # erase a disk (as rejoining does) or make a node lie, because those break even a correct store with R=W=2.
 #
-# Any list that works earns 7 points. To earn all 10, use at most six actions (seven including that first write). The
-# lab below the checks plays your list even if the attack does not work yet.
+# Any list that works earns 7 points. To earn all 10, use at most six actions. The lab below the checks plays your
+# list even if the attack does not work yet.
 
 # %% name="quorum-break-it-exercise" tags=["exercise"] points=10 learned="Overlapping quorums are not enough to make a store linearizable."
 my_actions = [
@@ -504,20 +504,22 @@ my_actions = [
 # %% name="quorum-break-it-check" tags=["check"] points=7 title="The history is not linearizable"
 import dslab
 
-dslab.judge_schedule("quorum-break-it", my_actions and [*dslab.quorum.cases.X_IS_ZERO, *my_actions],
+dslab.judge_schedule("quorum-break-it", my_actions,
                      dslab.quorum.cluster(3, clients=3, latency=10, disk=0).expecting(dslab.linearizable()),
                      dslab.quorum.abd.cluster(3, clients=3, latency=10, disk=0).expecting(dslab.linearizable()), seed=1,
                      minutes=20, allowed="crash-recovery",
+                     given=dslab.quorum.cases.X_IS_ZERO,
                      question="which replica holds x=1 alone, who reads it there, "
                               "and who repairs it for whom after that?")
 
-# %% name="quorum-break-it-par" tags=["check"] points=3 title="In seven actions or fewer"
+# %% name="quorum-break-it-par" tags=["check"] points=3 title="In six actions or fewer"
 import dslab
 
-dslab.judge_schedule("quorum-break-it", my_actions and [*dslab.quorum.cases.X_IS_ZERO, *my_actions],
+dslab.judge_schedule("quorum-break-it", my_actions,
                      dslab.quorum.cluster(3, clients=3, latency=10, disk=0).expecting(dslab.linearizable()),
                      dslab.quorum.abd.cluster(3, clients=3, latency=10, disk=0).expecting(dslab.linearizable()), seed=1,
-                     par=7, minutes=20, allowed="crash-recovery")
+                     par=6, minutes=20, allowed="crash-recovery",
+                     given=dslab.quorum.cases.X_IS_ZERO)
 
 # %% [markdown] name="goes-back-own-task" tags=["play"]
 # ### Your attack
