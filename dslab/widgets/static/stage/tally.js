@@ -194,7 +194,7 @@ function seatPieces(tally, place, around, hasEmblem, isOnLanes) {
 
 /**
  * The refusals, one below the other, on the side of the server that has more room. They take the longest form that
- * fits; the last one only names who has refused.
+ * fits. Before the reasons are left out, servers with the same reason share it, and it is wrapped.
  * @param {Tally} tally
  * @param {Place} place
  * @param {Surroundings} around
@@ -203,14 +203,22 @@ function seatPieces(tally, place, around, hasEmblem, isOnLanes) {
 function refusalPieces({ refusals }, place, around) {
   if (!refusals.length) return [];
   const radius = NODE.ring * place.scale;
+  const reasons = [...new Set(refusals.map(([, reason]) => reason))];
+  /** @param {string} wanted */
+  const serversWith = (wanted) => refusals.filter(([, reason]) => reason === wanted).map(([server]) => server);
+  const shared = reasons.map((reason) => `${serversWith(reason).join(" ")} ${reason}`);
+  const mostRows = Math.floor((2 * radius + 8) / REFUSAL_ROW);
+  const beside = roomBeside(place, around, (-mostRows * REFUSAL_ROW) / 2, (mostRows * REFUSAL_ROW) / 2);
+  const room = Math.max(beside.left, beside.right) - radius - 3;
   const forms = [
     refusals.map(([server, reason]) => `no: ${server} ${reason}`),
     refusals.map(([server, reason]) => `${server} ${reason}`),
-    refusals.flatMap(([server, reason]) => [`no: ${server}`, reason]),
+    shared.flatMap((text) => refusalRows(`no: ${text}`, room)),
+    shared.flatMap((text) => refusalRows(text, room)),
     refusals.map(([server]) => `no: ${server}`),
     [`${refusals.length} refusals`],
   ];
-  for (const lines of forms.filter(({ length }) => length * REFUSAL_ROW <= 2 * radius + 8)) {
+  for (const lines of forms.filter(({ length }) => length <= mostRows)) {
     const top = (-lines.length * REFUSAL_ROW) / 2;
     const { left, right } = roomBeside(place, around, top, -top);
     if (Math.max(...lines.map(tallyTextWidth)) > Math.max(left, right) - radius - 3) continue;
@@ -221,6 +229,22 @@ function refusalPieces({ refusals }, place, around) {
     });
   }
   return [];
+}
+
+/**
+ * Breaks a text between its words into rows of at most this width.
+ * @param {string} text
+ * @param {number} width
+ */
+function refusalRows(text, width) {
+  const [first, ...words] = text.split(" ");
+  const rows = [first];
+  for (const word of words) {
+    const longer = `${rows.at(-1)} ${word}`;
+    if (tallyTextWidth(longer) <= width) rows[rows.length - 1] = longer;
+    else rows.push(word);
+  }
+  return rows;
 }
 
 /** @type {(text: string) => number} */

@@ -17,7 +17,7 @@ from dslab.protocols import raft
 
 # %% name="raft-elect" tags=["play"] done=["n1.role == 'leader'", "did('delay' where source == 'n1' and target == 'n2') then n2.role == 'candidate' then any(role == 'leader')", "did('delay' where source == 'n1' and target == 'n3') then count(role == 'candidate') == 3"] fold=true targets=["*Play*", "n1>n2 below candidate at n2", "n1>n3 below candidate at n3"]
 servers = raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0)
-servers.staging = Staging(labels={"Vote": ("{granted?}vote", "")}, omitted=("AppendEntries",))  # refusals get no arrow
+servers.staging = Staging(omitted=("AppendEntries",))  # heartbeats get no arrow
 Lab(servers, seed=3951, until=300, picture="Lanes", title="One election")
 
 # %% [markdown] name="raft-purpose" tags=["why"]
