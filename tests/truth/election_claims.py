@@ -32,7 +32,7 @@ from tests.truth.raft_truth import (
 
 @claims.of(
     r"A server may vote for only one candidate per term|A term must never have more than one leader"
-    r"|Only the highest number should make it all the way round the ring|A reply does not say why"
+    r"|Only the highest number should make it all the way round the ring|The reply does not say why"
     r"|Each of the other servers has to find this out too"
 )
 def rule(truth):
@@ -66,7 +66,7 @@ def carries(truth, sender, term):
 # ---- standing
 
 
-@claims.of(rf"{NODE} (?:starts an election|tries again){TERM}")
+@claims.of(rf"{NODE} (?:starts an election|joins the election|tries again){TERM}")
 def stands(truth, node, term):
     at_start = truth.event.kind == "start"
     messages = [m for m in truth.trace.messages if (m.source, m.sent_us) == (node, 0)] if at_start else sent(truth)

@@ -4,13 +4,15 @@ import re
 
 import pytest
 
-from dslab import System, at, raft
+from dslab import Lab, System, at, raft
 from dslab.protocols import pbft, ring
 from dslab.protocols.raft import cases, variants
 from dslab.view import read
-from dslab.view.captions import node_wording
+from dslab.view.captions import node_wording, wording
+from dslab.view.lanes import pack_lanes
 from dslab.view.narrate import narrate_with_story
 from dslab.view.words import plain_text
+from tests.browser.course_labs import course_labs
 from tests.truth import raft_nodes as nodes
 from tests.truth.attested import changed_by_hiding, play
 from tests.truth.raft_nodes import case_of, run_of
@@ -75,6 +77,24 @@ def test_a_log_without_a_commit_index_has_no_claim_about_commitment():
     story = told(play(nodes.OVERWRITTEN, until=100))
     assert "n2 discards x=3 / n1 has x=1 instead." in story
     assert "commit" not in story
+
+
+def test_a_saved_picture_shows_the_command_of_a_pair():
+    picture = Lab(nodes.OVERWRITTEN, until=100, start=50, picture="Cluster")._storyboard().svg
+    assert ">x=1<" in picture
+    assert "[0, x=1]" not in picture
+    assert "never committed" not in picture
+
+
+@pytest.mark.slow
+def test_the_first_election_draws_an_arrow_for_each_refusal():
+    lab = dict(course_labs("raft-elect"))["raft-elect"]
+    lab.delay(0, by=60, at=160)
+    trace = lab.trace()
+    refusals = {m.id for m in trace.messages if m.type == "Vote" and not m.fields["granted"] and m.fate == "delivered"}
+    marks = pack_lanes(trace, wording(trace, trace.source))["marks"]
+    assert len(refusals) == 3
+    assert refusals <= {mark["m"] for mark in marks if mark["kind"] == "arrow"}
 
 
 def test_a_primary_has_no_followers_with_election_timers():

@@ -159,6 +159,8 @@ class Elections(Teller):
             headline = f"{me} starts an election{period(node)}", f"{me} starts an election"
             reason = (self._why_stands(event, node, old),)
         sent = self.facts.sent_in.get(event.id) or self.facts.sent_once_saved(event)
+        if not self.is_course and self._ring_number(event) is not None:  # it may only pass on another's number
+            headline = (f"{me} joins the election",)
         asks_others = any(record.target != me and record.target in self.nodes for record in sent)
         return attest(headline, reason) if asks_others else say(headline, reason)
 

@@ -155,7 +155,7 @@ class Voting:
             return f"{voter.id}'s log is more up to date than {candidate.id}'s, so {voter.id} must refuse."
         if is_newer is False and self._could_vote(voter, answer):
             return f"{voter.id} has not voted{term}, and {candidate.id}'s log is at least as up to date."
-        return f"{candidate.id} needs the votes of other servers." if self.is_course else "A reply does not say why."
+        return f"{candidate.id} needs the votes of other servers." if self.is_course else "The reply does not say why."
 
     def _could_vote(self, voter: NodeScene, answer: Answer) -> bool:
         """Return whether Raft's rules would still let a server grant the request."""

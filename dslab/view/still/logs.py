@@ -5,9 +5,10 @@ In a small cluster each log lies under its server, as in a lesson's lab. Otherwi
 
 from __future__ import annotations
 
-from ..scene import NodeScene, Scene, term_of
+from ..entries import entry_term, entry_text
+from ..scene import NodeScene, Scene
 from ..svg import DANGER, INK, INK2, PAPER, WASH2, n, rect, term_fill
-from ..words import payload, shorten
+from ..words import shorten
 from .canvas import LINE_HEIGHT, Box, Canvas, centred, text_width
 from .captions import Lettering
 from .ground import tint_colour
@@ -28,7 +29,7 @@ def fit_under_servers(scene: Scene, sides: int) -> bool:
     """Whether the cluster is small enough, and its last commands short enough, for a log under each server."""
     nodes = [scene.nodes[server] for server in scene.servers]
     is_small = len(nodes) <= MOST_SERVERS_WITH_SLOTS and sides <= 2 and not scene.topology
-    is_brief = all(len(payload(entry)) <= SLOT_LETTERS for node in nodes for entry in node.log[-MOST_SLOTS:])
+    is_brief = all(len(entry_text(entry)) <= SLOT_LETTERS for node in nodes for entry in node.log[-MOST_SLOTS:])
     has_snapshot = any(node.base for node in nodes)  # only the table can draw one
     return is_small and is_brief and not has_snapshot and all("log" in node.fields for node in nodes)
 
@@ -51,9 +52,9 @@ def draw_slots(canvas: Canvas, node: NodeScene, spot: Spot, lettering: Lettering
         box = Box.around(left + lead + (place + 0.5) * pitch, y, pitch - SLOT_GAP, SLOT_HEIGHT)
         shape, ink = _entry_box(node, first + place, box, asking)
         canvas.marks.append(shape)
-        if term := term_of(entry):
+        if term := entry_term(entry):
             canvas.marks.append(centred(box.left + _term_width(entry) / 2 + 1, y, str(term), ink, bold=True))
-        canvas.marks.append(centred(box.x + _term_width(entry) / 2, y, payload(entry), ink))
+        canvas.marks.append(centred(box.x + _term_width(entry) / 2, y, entry_text(entry), ink))
 
 
 def draw_key(canvas: Canvas, scene: Scene) -> None:
@@ -67,16 +68,16 @@ def draw_key(canvas: Canvas, scene: Scene) -> None:
 
 
 def _term_width(entry: object) -> float:
-    return text_width(str(term_of(entry)), bold=True) + 2 if term_of(entry) else 0
+    return text_width(str(entry_term(entry)), bold=True) + 2 if entry_term(entry) else 0
 
 
 def _slot_width(entry: object) -> float:
-    return _term_width(entry) + text_width(payload(entry)) + 4
+    return _term_width(entry) + text_width(entry_text(entry)) + 4
 
 
 def _entry_box(node: NodeScene, index: int, box: Box, asking: bool) -> tuple[str, str]:
     """Returns the box of the entry at `index`, counted from 0, and the colour of the text on it."""
-    term = term_of(node.entry_at(index + 1))
+    term = entry_term(node.entry_at(index + 1))
     colour, ink = term_fill(term) if term else (INK2, PAPER)
     place = box.left, box.top, box.width, box.height
     if asking or "commit_index" not in node.fields:
@@ -118,7 +119,7 @@ def _describe_log(node: NodeScene, first: int, lettering: Lettering) -> str:
     era = "marked" if node.id in lettering.wording.own_words else "from term"
     facts = [f"a snapshot up to entry {node.base}"] if node.base > first else []
     for index, entry in enumerate(node.log[max(0, first - node.base) :], start=max(first, node.base) + 1):
-        facts.append(f"entry {index} {era} {term_of(entry)}" if term_of(entry) else f"entry {index}")
+        facts.append(f"entry {index} {era} {entry_term(entry)}" if entry_term(entry) else f"entry {index}")
     if facts and not lettering.asking and "commit_index" in node.fields:
         facts.append(f"committed up to entry {node.committed}" if node.committed else "no commit known")
     return f"{node.id}'s log{f' after entry {first}' if first else ''}: {', '.join(facts) or 'empty'}."
@@ -131,7 +132,7 @@ def _cells(node: NodeScene, first: int, left: float, y: float, asking: bool) -> 
         cells.append(rect(left + 0.7, top, width - 1.4, CELL_HEIGHT, WASH2, INK2))
         cells.append(centred(left + width / 2, y, f"1–{node.base}" if width > CELL_WIDTH else "…", INK))
     for index, entry in enumerate(node.log[max(0, first - node.base) :], start=max(first, node.base)):
-        x, term = left + (index - first) * CELL_WIDTH + 0.7, term_of(entry)
+        x, term = left + (index - first) * CELL_WIDTH + 0.7, entry_term(entry)
         shape, ink = _entry_box(node, index, Box(x + 0.3, top, x + CELL_WIDTH - 1.7, top + CELL_HEIGHT), asking)
         cells.append(shape)
         if term:
