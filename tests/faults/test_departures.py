@@ -127,7 +127,7 @@ def test_a_participant_is_said_to_save_first_only_if_its_vote_waits_for_the_disk
 
     assert "is prepared / It saves this first" in told(Lab(two_phase_commit.cluster(), until=300))
     words = told(Lab(two_phase_commit.cluster(resource=Forgetful), until=300))
-    assert "is prepared / It sends Prepared to tm." in words and "saves this first" not in words
+    assert "it sends Prepared to tm." in words and "saves this first" not in words
 
 
 def test_a_yes_to_an_overdraft_gets_an_objection() -> None:

@@ -79,7 +79,9 @@ LESSONS = [  # the lab, a part of a turning point, a situation, and a change tha
 
 
 @pytest.mark.parametrize(("name", "turn", "situation", "change"), LESSONS, ids=[lesson[0] for lesson in LESSONS])
-def test_a_story_tells_its_lesson_and_a_changed_situation_is_caught(name, turn, situation, change):
+def test_a_story_tells_its_lesson_and_a_changed_situation_is_caught(name, turn, situation, change, request):
+    if name == "kademlia-own":  # no other lab meets a silent server, but this one runs a model answer
+        request.getfixturevalue("as_course_code")
     [cell] = [cell for cell in cells() if cell.name.endswith(f"/{name}")]
     [(lab, _)] = open_labs(cell)
     branch = lab._tree[lab.branch]
@@ -97,6 +99,12 @@ def test_a_story_tells_its_lesson_and_a_changed_situation_is_caught(name, turn, 
     assert verdicts
     assert all(verdict == [f"untrue: {planted}"] for verdict in verdicts)
     lab.close()
+
+
+@pytest.fixture
+def as_course_code(monkeypatch):
+    """Lets a teller that attests nothing explain nodes that are written outside the package."""
+    monkeypatch.setattr("dslab.view.captions.users_nodes", lambda system: frozenset())
 
 
 def story_of(lab: Lab) -> str:
@@ -172,6 +180,7 @@ def test_a_ring_that_adopts_a_dead_server_again_and_again_has_a_steady_situation
     lab.close()
 
 
+@pytest.mark.usefixtures("as_course_code")
 def test_no_read_is_allowed_to_miss_a_write_that_a_waiting_read_has_returned():
     schedule = [
         at(0, "drop_next", source="n1", target="n2"),

@@ -14,7 +14,7 @@ def ballot(text):
 
 
 def under(messages, wanted):
-    return [m for m in messages if m.fields["ballot"] == wanted]
+    return [m for m in messages if m.fields.get("ballot") == wanted]
 
 
 def acceptors(t):
@@ -100,7 +100,7 @@ def _(t, source, kind, text):
 
 @claim(rf"\w+ does not reply to {BALLOT}")
 def _(t, text):
-    return got(t).fields["ballot"] == ballot(text) and not sent(t)
+    return got(t).fields["ballot"] == ballot(text) and all(m.target != got(t).source for m in sent(t))
 
 
 @claim(r"\w+ rejects (\w+)'s \w+")

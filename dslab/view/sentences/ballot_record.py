@@ -7,10 +7,12 @@ roles. It answers itself without a message, and its own promise and acceptance a
 from __future__ import annotations
 
 from collections import defaultdict
+from functools import cached_property
 from typing import Any, NamedTuple
 
 from dslab.sim import Event, MessageRecord
 
+from ..scene import changed_state
 from .replicas import is_below
 from .teller import STEPS, Facts
 
@@ -81,8 +83,7 @@ class BallotRecord:
         self._nodes = nodes
         messages = [record for record in facts.reading.messages if record.type in _MESSAGE_FIELDS]
         self.applies = all(record.fields.keys() == _MESSAGE_FIELDS[record.type] for record in messages)
-        self._replies = [record for record in messages if record.type in ANSWERS.values()]
-        self._repliers = {record.source for record in self._replies}
+        self._last_replies: dict[tuple[str, str, str, str], int] = {}  # the event, by ends, type and ballot
         self._sent: dict[int, list[MessageRecord]] = defaultdict(list)
         self._rounds: dict[tuple[str, str], Round] = {}
         self._voters: dict[str, set[str]] = defaultdict(set)
@@ -100,6 +101,9 @@ class BallotRecord:
         for record in self._facts.reading.messages:
             if record.sent_event is None or record.copy_of is not None:
                 continue
+            if record.type in ANSWERS.values():
+                reply = record.source, record.target, record.type, repr(record.fields["ballot"])
+                self._last_replies[reply] = record.sent_event
             sending = events[record.sent_event]
             if sending.kind != "write" or sending.cause is None:
                 self._sent[sending.id].append(record)
@@ -119,24 +123,27 @@ class BallotRecord:
 
     def sent(self, event: Event, *types: str) -> list[MessageRecord]:
         """Return the messages that an event sends, or only those of some types."""
-        return [record for record in self._sent.get(event.id, ()) if not types or record.type in types]
+        sent = self._sent.get(event.id, [])
+        return [record for record in sent if record.type in types] if sent and types else sent
 
     def is_answered_later(self, event: Event, request: MessageRecord) -> bool:
         """Return whether the reply to a request leaves after this event, as it may with an acceptor that defers it."""
-        replies = (reply for reply in self._replies if reply.source == request.target)
-        return any(self._is_answered_by(event, reply) and (reply.sent_event or 0) > event.id for reply in replies)
+        reply = request.target, request.source, ANSWERS[request.type], repr(request.fields["ballot"])
+        return self._last_replies.get(reply, -1) > event.id
 
+    @cached_property
     def acceptors(self) -> list[str]:
-        """Return the nodes that are declared as acceptors. Without any, return those that reply or look like one."""
-        declared = [name for name in self._nodes if self._facts.wording.roles.get(name) == "acceptor"]
-        shown = self._facts.scene.nodes
-        return declared or [
-            name for name in self._nodes if name in self._repliers or _ACCEPTOR_FIELDS & shown[name].fields.keys()
-        ]
+        """The nodes that are declared as acceptors, or else those that reply like one or start with its attributes."""
+        if declared := [name for name in self._nodes if self._facts.wording.roles.get(name) == "acceptor"]:
+            return declared
+        starts = (event for event in self._facts.reading.events if event.kind in ("start", "join"))
+        found = {event.node for event in starts if _ACCEPTOR_FIELDS.intersection(changed_state(event))}
+        found.update(source for source, *_ in self._last_replies)
+        return [name for name in self._nodes if name in found]
 
     def is_majority(self, count: int) -> bool:
         """Return whether so many are more than half of the acceptors."""
-        return 2 * count > len(self.acceptors())
+        return 2 * count > len(self.acceptors)
 
     def round(self, proposer: str, ballot: Any) -> Round:
         """Return what a proposer has sent and received for a ballot."""
@@ -176,7 +183,7 @@ class BallotRecord:
 
     def note_own_answers(self, me: str, request: MessageRecord) -> None:
         """Note how a server that plays all roles has answered the `Prepare` or `Accept` that it sends to the others."""
-        if me not in self.acceptors():
+        if me not in self.acceptors:
             return
         fields = self._facts.scene.nodes[me].fields
         if not fields.keys() >= _ACCEPTOR_FIELDS:

@@ -40,7 +40,7 @@ class Choices(Teller):
     def _is_unchosen(self, value: Any) -> bool:
         """Return whether the record shows that no majority has accepted a value."""
         record = self._record
-        return value not in record.chosen_values() and bool(record.acceptors()) and not record.secretive
+        return value not in record.chosen_values() and bool(record.acceptors) and not record.secretive
 
     def _outcome(self) -> str | None:
         chosen = self._record.chosen_values()
@@ -55,7 +55,7 @@ class Choices(Teller):
         return f"A majority has accepted `{brief(chosen[0])}`." if chosen else None
 
     def _hindrance(self) -> str | None:
-        scene, acceptors = self.scene, self._record.acceptors()
+        scene, acceptors = self.scene, self._record.acceptors
         running = list(filter(scene.is_up, self._latest))
         if not acceptors or not running or self._record.secretive:
             return None
@@ -106,7 +106,7 @@ class Acceptors(Choices):
         # One of the course's acceptors is silent here only if a crash interrupts its disk write.
         if is_repeated or me not in self._users or me in self._record.secretive or self._record.sent(event):
             return None
-        if self._record.is_answered_later(event, got) or me not in self._record.acceptors():
+        if self._record.is_answered_later(event, got) or me not in self._record.acceptors:
             return None
         return attest(f"{me} does not reply to {named(ballot)}", "It has not promised a higher ballot.")
 
@@ -275,7 +275,7 @@ class Ballots(Acceptors):
             return "A majority has already accepted its previous ballot."
         if event.kind != "timer" and me in self._users:
             return f"It has just received a message from {self.facts.sender(event)}."
-        if why := self.facts.unreached(me, self._record.acceptors()):
+        if why := self.facts.unreached(me, self._record.acceptors):
             return f"Its last ballot did not succeed, and {why}."
         if event.kind == "timer":
             return "It timed out before its previous ballot succeeded."

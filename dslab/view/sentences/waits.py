@@ -243,9 +243,8 @@ class Mutexes(Teller):
         if len(holders) == 1:
             lock, holder = holders.popitem()
             return f"Only {holder} holds lock {lock}."
-        are_free = all(fields.get("state") and len(locks(fields, "released")) == len(fields["state"])
-                       for fields in alive.values())
-        if self._seen and are_free:
+        are_free = all(locks(fields, "released") and not locks(fields, "wanted") for fields in alive.values())
+        if self._seen and are_free and not holders:
             return "All locks are free, and none has ever had two holders at once."
         if waiters := list(dict.fromkeys(me for me, _ in waits)):
             return f"{few(waiters)} {'are' if waiters[1:] else 'is'} waiting for permission to acquire a lock."
