@@ -43,7 +43,10 @@ def test_a_gap_does_not_hold_up_a_leader_that_executes_out_of_order():
     assert "has executed slot 3 despite a gap at slot 2" in words and "holds up" not in words
 
 
-def test_a_new_tail_that_confirms_a_write_does_not_answer_a_read():
+def test_a_new_tail_that_confirms_a_write_does_not_answer_a_read(monkeypatch):
+    # A user's server gets the bare facts here, and the sentence in question is said only of the course's.
+    monkeypatch.setattr("dslab.view.captions.users_nodes", lambda system: frozenset())
+
     def repair(me, servers):
         if me.is_tail and me.acknowledged < len(me.hist):
             me.confirm(-1)

@@ -8,7 +8,7 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import STATUS, WORLD, NodeScene, Scene, changed_state
-from ..words import Kind, Said, counted, payload, say
+from ..words import Kind, Said, attest, counted, payload, say
 from .teller import Facts, Teller, turning
 
 CHAIN = ("head", "middle", "tail")
@@ -286,12 +286,7 @@ class Chains(Teller):
             return say(f"{me} is now the {role} of the chain", PLACES[role])
         after = dict(pairwise(chain)).get(me)
         if "chain" in changed and chain:
-            reason = PLACES[role]
-            if after and "acknowledged" in old:
-                reason = self._resending(event, after, updates, old["acknowledged"])
-            if after and (why := self.scene.obstacle(me, after)):
-                reason = f"It has to pass updates on to {after}, but {why}."
-            said = say(f"{me} remains the {role} of the new chain", reason)
+            said = self._resending(event, f"{me} remains the {role} of the new chain", after, old)
             if any(record.type == "Update" for record in self.facts.sent_in.get(event.id, ())):
                 return turning(said, "resends", major=True, why=True)
             return said
@@ -307,22 +302,24 @@ class Chains(Teller):
                 "head": f"It passes the update down the chain and {self._who_replies(event)}.",
                 "tail": "The update has now passed through the whole chain, so the tail replies.",
             }.get(role, f"It passes the update on to {after or 'the next server'}.")
+            before, sender = dict(pairwise(chain[::-1])).get(me), self.facts.sender(event)
             if chain == [me]:
                 reason = "It is the only server in its chain, so it is also the tail."
-            elif (before := dict(pairwise(chain[::-1])).get(me)) not in (None, self.facts.sender(event)):
-                reason = f"The update came from {self.facts.sender(event)}, and has skipped {before}."
             elif after and (why := self.scene.obstacle(me, after)):
                 reason = f"It passes the update on, but {why}."
             elif role == "head" and (why := self._broken_link(chain)):
                 reason = f"It passes the update down the chain, but {why}."
-            said = say((f"{me}, the {role} server, applies `{what}`", f"{me}, the {role} server, applies an update"),
-                       reason)
+            headlines = f"{me}, the {role} server, applies `{what}`", f"{me}, the {role} server, applies an update"
+            said = say(headlines, reason)
+            if sender and before not in (None, sender):
+                said = attest(headlines, f"The update came from {sender}, and has skipped {before}.")
             return turning(said, f"takes as {role}", what, major=role == "tail", why=role == "tail",
                            times=2 if role == "tail" else 1)
         known = fields.get("acknowledged")
         if "acknowledged" in changed and isinstance(known, int) and known:
             if known > self.at_tail and fields.keys() >= {"chain", "hist"}:
-                return say(f"{me} treats update {known} as acknowledged", "But that update has not reached the tail.")
+                return attest(f"{me} treats update {known} as acknowledged",
+                              "But that update has not reached the tail.")
             return say(f"{me} learns that update {known} reached the tail", "It never has to send this update again.")
         return None
 
@@ -331,12 +328,18 @@ class Chains(Teller):
         replies = any(record.type == "ClientReply" for record in sent)
         return "replies without waiting" if replies else "leaves the reply to the tail"
 
-    def _resending(self, event: Event, successor: str, updates: list[Any], acknowledged: int) -> str:
-        """Says whether a server in a new chain sends its successor every update that is still open."""
-        sent = [m.fields.get("request") for m in self.facts.sent_in.get(event.id, ()) if m.target == successor]
-        if missed := [update for update in updates[acknowledged:] if update not in sent]:
-            return f"The tail has not acknowledged `{_command(missed[0])}`, yet it is not sent to {successor}."
-        return f"It sends {successor} all updates that the tail has not acknowledged yet."
+    def _resending(self, event: Event, headline: str, successor: str | None, old: dict[str, Any]) -> Said:
+        """Tells whether a server in a new chain sends its successor every update that is still open."""
+        node = self.scene.nodes[str(event.node)]
+        if successor and (why := self.scene.obstacle(node.id, successor)):
+            return say(headline, f"It has to pass updates on to {successor}, but {why}.")
+        if not successor or "acknowledged" not in old:
+            return say(headline, PLACES[str(node.role)])
+        sent = [m.fields.get("request") for m in self.facts.sent_by(event) if m.target == successor]
+        if missed := [update for update in _updates(node.fields)[old["acknowledged"]:] if update not in sent]:
+            what = _command(missed[0])
+            return attest(headline, f"The tail has not acknowledged `{what}`, yet it is not sent to {successor}.")
+        return say(headline, f"It sends {successor} all updates that the tail has not acknowledged yet.")
 
     def _got(self, event: Event) -> str | None:
         return None if event.message is None else self.reading.messages[event.message].type

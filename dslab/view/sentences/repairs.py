@@ -8,7 +8,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import STATUS, WORLD, NodeScene, changed_state
-from ..words import Kind, Said, as_written, counted, say, shorten, unaware
+from ..words import Kind, Said, as_written, attest, counted, say, shorten, unaware
 from .replicas import MOST_SURVEYED, is_below, separation, values_at
 from .teller import SILENT, Facts, SoleTeller, turning
 
@@ -51,8 +51,8 @@ class Repairs(SoleTeller):
             really = self.informed.get(m.sent_event, old)
             self.wasted[me] = self.wasted.get(me, 0) + 1 if really else 0
             if really != old:
-                return say(f"{m.source} tells {me} that it {'already knew' if old else 'did not know'} the rumour",
-                           f"But {m.source} had {'not' if old else 'already'} heard it before this call.")
+                return attest(f"{m.source} tells {me} that it {'already knew' if old else 'did not know'} the rumour",
+                              f"But {m.source} had {'not' if old else 'already'} heard it before this call.")
             stops = node.state.get("hot") == {} != self.facts.state_before[me].get("hot")
             return say(f"{me} learns that {m.source} {'already knew' if old else 'did not know'} the rumour",
                        f"{me} loses interest and stops spreading the rumour." if stops else
@@ -109,6 +109,7 @@ class Repairs(SoleTeller):
             said = say(f"{me} receives {counted(len(hashes), 'hash', 'hashes')} at level {level} from {sender}", "",
                        Kind.ARRIVAL)
         followed = {str(child)[:-1] for child in answer.get("nodes", ())}
+        is_about_messages = not followed or not followed <= hashes.keys()
         if not followed <= hashes.keys():
             reason = f"It asks for {counted(len(answer['nodes']), 'hash', 'hashes')} elsewhere in the tree."
         elif followed:
@@ -122,7 +123,8 @@ class Repairs(SoleTeller):
             reason = "The stores are equal, so this one hash ends the comparison."
         else:
             return None
-        return turning(said.with_reason(reason), "descends" if answer else "equal roots", level, why=True, times=5)
+        said = attest(said[0], reason, said.kind) if answer and is_about_messages else said.with_reason(reason)
+        return turning(said, "descends" if answer else "equal roots", level, why=True, times=5)
 
     def _store_turn(self, event: Event, me: str, said: Said, change: tuple[str, ...]) -> Said:
         old, store = self.facts.state_before[me]["store"], self.scene.nodes[me].state["store"]

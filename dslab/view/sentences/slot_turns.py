@@ -8,7 +8,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import LEADING, NodeScene, changed_state
-from ..words import Said, counted, payload, say
+from ..words import Said, attest, counted, payload, say
 from .ballots import named
 from .replicas import is_below
 from .teller import Teller, turning
@@ -59,8 +59,12 @@ class SlotTurns(Teller):
         if said is None or node.role not in LEADING:
             return None
         if old.get("role") not in LEADING:
-            reason = _departure(node, old, got) or _takeover(node)
-            return turning(said.with_reason(reason), "wins", node.id, node.era, major=True, why=True)
+            departure = _departure(node, old, got)
+            if departure and self._sends_what_it_shows(event, node):
+                said = attest(said[0], departure)
+            else:
+                said = said.with_reason(departure or _takeover(node))
+            return turning(said, "wins", node.id, node.era, major=True, why=True)
         if has_changed and got.type == "Accepted":
             return _chooses(node, got.fields["slot"])
         if has_changed and got.source in self.scene.clients:
@@ -71,6 +75,12 @@ class SlotTurns(Teller):
             )
             return turning(said.with_reason(reason), "proposes slot", said[0], why=True)
         return None
+
+    def _sends_what_it_shows(self, event: Event, leader: NodeScene) -> bool:
+        """Whether a new leader's `Accept` messages carry exactly the proposals in its `slots`."""
+        slots, ballot = leader.fields["slots"], leader.fields["ballot"]
+        sent = {str(accept.fields["slot"]): accept.fields["value"] for accept in self.facts.sent_by(event, "Accept")}
+        return sent == {number: slot["value"] for number, slot in slots.items() if slot["ballot"] == ballot}
 
 
 def _slot(node: NodeScene, old: dict[str, Any]) -> Said | None:
