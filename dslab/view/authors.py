@@ -6,7 +6,7 @@ from functools import partial
 from types import FunctionType
 from typing import Any
 
-from dslab.sim import System
+from dslab.sim import Node, System
 from dslab.sim.bytecode import function_of, is_own
 from dslab.sim.staging import DECLARATIONS
 
@@ -19,7 +19,8 @@ def users_nodes(system: System) -> frozenset[str]:
     options = [name for name, value in system.options.items() if _is_users(value, set())]
 
     def is_changed(cls: type) -> bool:
-        return any(hasattr(cls, name) for name in options) or any(map(_has_users_code, cls.__mro__))
+        bases = [base for base in cls.__mro__ if base not in Node.__mro__]
+        return any(hasattr(cls, name) for name in options) or any(map(_has_users_code, bases))
 
     changed = set(filter(is_changed, set(system.classes.values())))
     return frozenset(node for node, cls in system.classes.items() if cls in changed)
@@ -45,6 +46,8 @@ def _has_users_code(cls: type) -> bool:
 
 
 def _is_users(member: Any, visited: set[FunctionType]) -> bool:
+    if type(member) is FunctionType and not member.__closure__:  # most members are, and each click comes here
+        return is_own(member.__module__) and function_of(member) is not None
     if isinstance(member, partial):
         return any(_is_users(part, visited) for part in (member.func, *member.args, *member.keywords.values()))
     function = function_of(member)

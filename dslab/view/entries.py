@@ -43,7 +43,8 @@ def has_newer_log(node: NodeScene, other: NodeScene) -> bool | None:
 
 def first_change(event: Event) -> int | None:
     """Return how many entries at the start of a log an event has not touched, or None if it has touched none."""
-    return min((change[1] if len(change) > 2 else 0 for change in event.patch if change[0] == "log"), default=None)
+    starts = [change[1] if len(change) > 2 else 0 for change in event.patch if change[0] == "log"]
+    return min(starts) if starts else None
 
 
 def common_prefix(event: Event, before: list[Any], log: list[Any]) -> int:

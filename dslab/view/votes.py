@@ -55,7 +55,7 @@ class Votes:
         self.given: defaultdict[tuple[str, int], list[str]] = defaultdict(list)
         self.received: defaultdict[tuple[str, int], list[str]] = defaultdict(list)
         self.repliers: defaultdict[str, set[str]] = defaultdict(set)
-        self._messages = messages
+        self._messages = [record for record in messages if is_request(record) or is_vote(record)]
         self._next_message = 0
         self._requests: defaultdict[tuple[str, str], list[Answer]] = defaultdict(list)  # by voter and candidate
 
