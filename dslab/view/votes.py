@@ -9,7 +9,7 @@ from typing import NamedTuple, TypeGuard
 from dslab.sim import Event, MessageRecord
 
 from .entries import has_newer_log
-from .scene import Scene, term_of
+from .scene import NodeScene, Scene, granted, term_of
 
 
 def is_request(record: MessageRecord | None) -> TypeGuard[MessageRecord]:
@@ -41,7 +41,7 @@ class Answer(NamedTuple):
 
 
 class Votes:
-    """The votes that have been sent and received so far. To ask for votes counts as voting for oneself.
+    """The votes that have been sent and received so far. To ask for votes normally counts as voting for oneself.
 
     Attributes:
         answers: by the id of a reply.
@@ -73,7 +73,7 @@ class Votes:
             self._next_message += 1
             if sent.copy_of in self.answers:
                 self.answers[sent.id] = self.answers[sent.copy_of]
-            elif is_request(sent):
+            elif is_request(sent) and not _abstains(scene.nodes[sent.source], term_of(sent.fields)):
                 _add(self.given[sent.source, term_of(sent.fields)], sent.source)
             elif is_vote(sent):
                 self._send(event, sent)
@@ -101,6 +101,13 @@ class Votes:
     def other_choice(self, voter: str, term: int, candidate: str) -> str | None:
         """Return the first server other than `candidate` for which a server has voted in a term."""
         return next((choice for choice in self.given[voter, term] if choice != candidate), None)
+
+
+def _abstains(candidate: NodeScene, term: int) -> bool:
+    """Return whether a candidate shows that it has not voted for itself, although it asks the others for votes."""
+    fields = candidate.fields
+    has_no_votes = "votes" in fields and not granted(fields["votes"])
+    return candidate.term == term and has_no_votes and fields.get("voted_for", candidate.id) != candidate.id
 
 
 def _add(names: list[str], name: str) -> None:

@@ -116,7 +116,7 @@ def ignored_heartbeat(truth, leader, ms):
     return (truth.event.time_us - from_to(truth, leader, me(truth))[-1].end_us) // 1000 == int(ms)
 
 
-@claims.of(rf"No message from the leader, {NODE}, arrived while n\d's timer was running")
+@claims.of(rf"No message that {NODE} sent as leader arrived while n\d's timer was running")
 def silence(truth, leader):
     arrived = [m for m in from_to(truth, leader, me(truth)) if m.end_event > truth.event.cause]
     return leads(truth, leader) and not any(m.sent_event >= won_at(truth, leader) for m in arrived)

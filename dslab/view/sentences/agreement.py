@@ -29,6 +29,7 @@ class Agreement(Teller):
         self.executed: set[tuple[str, Any]] = set()     # each number and digest that a correct replica has executed
         self.quorum: int | None = None        # its size, once the run has shown it
         self._sizes: dict[str, int] = {}      # the same for each replica, since users' replicas may differ
+        self._quorums: dict[tuple[str, str, Any], list[str]] = {}   # at the commit, by replica, number and digest
         self._votes = Votes(facts)
 
     @cached_property
@@ -46,6 +47,9 @@ class Agreement(Teller):
             return self._forgets(node, before, slots) if before and before != slots else None
         if not node.traitor:
             self.executed |= {(n, slots[n]["digest"]) for n in new if slots[n]["state"] == "executed"}
+        for number in new:
+            if slots[number]["state"] in ("committed", "executed"):
+                self._quorums.setdefault((node.id, number, slots[number]["digest"]), _backers(slots[number], "commits"))
         # what has come furthest in this event is the news
         number = max(new, key=lambda n: STATES.index(slots[n]["state"]))
         slot, was = slots[number], before.get(number, {"state": "empty", "prepares": {}, "commits": {}})
@@ -156,7 +160,7 @@ class Agreement(Teller):
         if kind == "executes" and len(names := _backers(slot, "commits")) in range(2, 6):
             number = str(got.fields["sequence"])
             if (rival := self._rival(number, slot)) and self._votes.bear_out(event, rival, number):
-                theirs = _backers(self.scene.nodes[rival].fields["slots"][number], "commits")
+                theirs = self._quorums[rival, number, self.scene.nodes[rival].fields["slots"][number]["digest"]]
                 if shared := [name for name in names if name in theirs]:
                     return f"Its quorum and {rival}'s share only the Byzantine {listed(shared)}."
                 return f"Its quorum of {listed(names)} shares no replica with {rival}'s."

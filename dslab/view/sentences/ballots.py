@@ -120,6 +120,8 @@ class Acceptors(Choices):
             does = f"accepts {what} despite its promise" if verb == "promised" else f"accepts {what}"
         elif others and me in self._users:      # the meaning of a student's own message is unknown
             does = f"sends `{others[0].type}` for {ballot}"
+        elif me in self._users and changed_state(event):    # it may have stored the value all the same
+            does = f"does not reply to {ballot}"
         else:
             does = f"rejects {what}"
             self._note_rejection(got, verb, higher)
@@ -144,7 +146,7 @@ class Acceptors(Choices):
             return None
         elif report.ballot is None:
             reason = "It must now reject all lower ballots."
-            if me not in self._record.secretive:
+            if me not in self._record.secretive and report.value is None:
                 reason += " It has no accepted value to report."
         elif self._record.has_voted(me, report):
             reason = f"It reports `{brief(report.value)}`, which it accepted under {named(report.ballot)}."
@@ -160,7 +162,8 @@ class Acceptors(Choices):
             return ""
         value = brief(accepted.value)
         if report.ballot is None:
-            return f"It has accepted `{value}`, but its promise reports no value."
+            missing = "value" if report.value is None else "ballot"
+            return f"It has accepted `{value}`, but its promise reports no {missing}."
         if report.value != accepted.value:
             return f"It has accepted `{value}`, but its promise reports `{brief(report.value)}`."
         return f"It accepted `{value}` under {named(accepted.ballot)}, but reports {named(report.ballot)}."
@@ -301,7 +304,7 @@ class Ballots(Acceptors):
         if not is_open:
             is_outdated = me in self._latest and is_below(held.ballot, self._latest[me].ballot)
             return self._spare_promise(event, got, is_outdated or me in self._decided)
-        reason = f"{got.source} reports no accepted value."
+        reason = f"{got.source} reports no accepted {'value' if report.value is None else 'ballot'}."
         if report.ballot is not None:
             reason = f"{got.source} reports that it has accepted `{brief(report.value)}` under {named(report.ballot)}."
         return attest(f"{me} has {counted(len(held.reports), 'promise')} for {named(held.ballot)}", reason)
@@ -343,7 +346,7 @@ class Ballots(Acceptors):
         if not held.reports:
             return "It has no promise for this ballot."
         if held.wish not in (None, value):
-            return "No promise reported a value, and this is not its own value either."
+            return f"No promise reported a {_unreported(held)}, and this is not its own value either."
         what = "a value" if held.wish is None else "its own value"
         if not self._record.is_majority(len(held.reports)):
             return f"It has only {counted(len(held.reports), 'promise')}, but proposes {what}."
@@ -416,11 +419,17 @@ def _accepted_by(held: Round) -> tuple[str, str]:
             f"It has {counted(len(held.voters), 'acceptance')} for {named(held.ballot)}.")
 
 
+def _unreported(held: Round) -> str:
+    """Name what the promises lack if none reports a ballot. A user's acceptor may report a value without one."""
+    return "value" if all(report.value is None for report in held.reports.values()) else "ballot"
+
+
 def _why_this_value(me: str, held: Round, caption: Said) -> Said:
     """Compare a proposal with what the promises have reported."""
     if not held.basis:
         promises = "promises" if len(held.reports) > 1 else "a promise"
-        return attest(caption[0], f"It has {promises} from {listed(sorted(held.reports))}, and no value was reported.")
+        who = listed(sorted(held.reports))
+        return attest(caption[0], f"It has {promises} from {who}, and no {_unreported(held)} was reported.")
     highest, value = held.reports[held.basis].value, held.values[0]
     values = [report.value for report in held.reports.values() if report.ballot is not None]
     commonest = max(values, key=values.count)
@@ -438,7 +447,7 @@ def _why_this_value(me: str, held: Round, caption: Said) -> Said:
 
 def named(ballot: Any) -> str:
     """ "ballot 2.p1" for [2, "p1"], as the course's texts write it."""
-    if isinstance(ballot, list) and len(ballot) == 2 and isinstance(ballot[0], int):
+    if isinstance(ballot, list) and len(ballot) == 2 and isinstance(ballot[0], int) and ballot[1] != "":
         return f"ballot {ballot[0]}.{ballot[1]}"
     if isinstance(ballot, int) and not isinstance(ballot, bool):
         return f"ballot {{term:{ballot}}}"
@@ -447,4 +456,6 @@ def named(ballot: Any) -> str:
 
 def brief(value: Any) -> str:
     """A proposed value in a few characters."""
+    if value is None:   # "accepts nothing" would say the opposite of what has happened
+        return "None"
     return shorten(in_words(without_none(value)), 14)

@@ -23,6 +23,8 @@ class Broadcasts(SoleTeller):
         self._received: set[tuple[str, str]] = set()  # the source and target of each copy that has arrived
         self._reached: set[str] = set()  # those targets
         self._senders = list(dict.fromkeys(m.source for m in self.reading.messages if "text" in m.fields))
+        # A user's own message may carry the text under another name.
+        self._hides_copies = any("text" not in m.fields and facts.is_users(m.source) for m in self.reading.messages)
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         changed = changed_state(event)
@@ -114,7 +116,7 @@ class Broadcasts(SoleTeller):
             return Attested("The running servers have delivered different messages.")
         if not lacking:
             return Attested("Every running server has delivered the message.")
-        if not self._reached.isdisjoint(lacking):  # a server may have a copy that it has not delivered
+        if self._hides_copies or not self._reached.isdisjoint(lacking):  # a copy may be there, but undelivered
             return Attested("Only some running servers have delivered the message.")
         if unsent := [me for me in lacking if me not in self._addressed]:
             having = [me for me in news if me not in lacking]

@@ -217,7 +217,7 @@ class Elections(Teller):
             return f"{leader}'s heartbeats cannot reach {me}, {'so' if self.is_course else 'and'} {me}'s timer expired."
         if self.is_course:
             return f"No heartbeat from {leader} arrived before {me}'s timer expired."
-        return f"No message from the leader, {leader}, arrived while {me}'s timer was running."
+        return f"No message that {leader} sent as leader arrived while {me}'s timer was running."
 
     def _heard_since_victory(self, server: str, leader: str) -> MessageRecord | None:
         """Returns the latest message from a leader to a server, unless that was sent before the leader won."""

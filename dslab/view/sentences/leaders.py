@@ -27,8 +27,12 @@ class Leaders(Teller):
         self.working: NodeScene | None = None  # the only leader, if it reaches a majority
         self.failed_elections = 0  # since the last leader or fault
         self.lossy: set[tuple[str, str]] = set()  # the ends of links that lose messages; "*" is any node
+        self.ever_committed: dict[str, int] = {}  # by server, since a user's commit index may fall
 
     def tell_event(self, event: Event) -> None:
+        if event.patch and event.node and not self.is_course:
+            committed = self.scene.nodes[event.node].committed
+            self.ever_committed[event.node] = max(committed, self.ever_committed.get(event.node, 0))
         if event.kind in STATUS or event.kind in WORLD:
             self.outdated, self.failed_elections = True, 0
         elif event.kind == "link" and (loss := event.detail.get("loss")) is not None:
@@ -51,6 +55,8 @@ class Leaders(Teller):
             self.situation = self._leadership()
             if self.situation and self._is_plain():
                 self.situation = Attested(self.situation)
+        if self.working and self.working.committed < self.ever_committed.get(self.working.id, 0):
+            return self.situation
         backlog = self.working and _backlog(self.scene, self.working, self.is_course)
         return backlog if backlog and self.may_say(backlog) else self.situation
 

@@ -133,7 +133,10 @@ class Quorums(Teller):
             key, value = str(writes[0].get("key")), writes[0].get("value")
             holders = [name for name in running if (writes[0].get("version"), value) in self._copies(name, key)]
             is_alone = self.is_disturbed and len(holders) == 1 and running == self.nodes and self._shows_values()
-            only = f": only {holders[0]} has it" if is_alone else ""
+            # A user's replica may store the value under another version.
+            copies = [copy for name in running if name not in holders and name in self._users
+                      for _, copy in self._copies(name, key)]
+            only = f": only {holders[0]} has it" if is_alone and value not in copies else ""
             return f"The write of `{_short(key)}={_short(value)}` is not complete{only}."
         key, replicas = str(self.latest["writes"].get("key")), _names(self.latest["writes"].get("asked"))
         values = {name: " + ".join(sorted(f"`{_short(value)}`" for _, value in self._copies(name, key))) or "missing"

@@ -194,7 +194,7 @@ class Replication(LogTeller):
         request = _request(entry)
         if request and self.first_index.get(request, index) < index:
             return f" {node.id} skips `{entry_text(entry)}` as a retry." if lacks_value and self.is_course else ""
-        if lacks_value:
+        if lacks_value or not (self.is_course or isinstance(store, dict)):
             return ""
         return f" {node.id} now applies {'them, up to ' if several else ''}`{entry_text(entry)}`."
 

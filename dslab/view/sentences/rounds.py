@@ -9,9 +9,9 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Kind, Said, say
+from ..words import Kind, Said, say, without_none
 from .agreement import faulty_servers
-from .ballots import brief
+from .ballots import brief as brief_value
 from .leaders import out_of_reach
 from .teller import Teller, turning
 
@@ -137,6 +137,11 @@ class Rounds(Teller):
             f"{sender} tells {node.id} that {path[-2]} said `{said}`",
             f"{node.id} has only {sender}'s word for this.",
         )
+
+
+def brief(value: Any) -> str:
+    """Write a value in a few characters. In these protocols, None stands for no value."""
+    return brief_value(without_none(value))
 
 
 def _decision(fields: dict[str, Any]) -> Any:

@@ -168,6 +168,8 @@ class Snapshots(Teller):
         return Attested(f"The snapshot shows {balances} in balances and {links} in transit, which is {verdict}.")
 
     def _is_complete(self) -> bool:
+        if len(self._marked) < len(self.nodes) * (len(self.nodes) - 1):  # a bank may stop waiting too soon
+            return False
         banks = (self.scene.nodes[name].fields for name in self.nodes)
         return all(bank.get("recorded") is not None and bank.get("waiting") == [] and "channels" in bank
                    for bank in banks)
