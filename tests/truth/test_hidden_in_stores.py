@@ -69,6 +69,7 @@ TRUE_WITH_LESS = {
         r"n\d has (one promise|two promises) for ballot \d\.n\d|It has started a new ballot and counts its own promise",
         r"(The link|Links) from n1 to .* (is|are) cut",
     ],
+    "spanner": [r"eu1's clock is 80 ms ahead"],
     "counter": MERGES,
     "set": MERGES,
     "chain": [

@@ -1,4 +1,7 @@
-"""Locks, timestamps and commit wait in Paxos groups, as in `spanner`. The rules may be a student's: none is judged."""
+"""Locks, timestamps and commit wait in Paxos groups, as in `spanner`. The rules may be a student's: none is judged.
+
+A student chooses timestamps and calls `finish`. The base class keeps the `ledger` and `waited`, which show the result.
+"""
 
 from __future__ import annotations
 
@@ -8,8 +11,8 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 
 from ..scene import STATUS, WORLD, NodeScene, changed_state
-from ..words import Said, in_words, say, shorten
-from .teller import SILENT, Facts, Teller, TurningPoint, turning
+from ..words import Attested, Said, attest, in_words, say, shorten
+from .teller import SILENT, Facts, Teller, TurningPoint, turning, with_fact
 
 PROPOSED = {"locked": "to lock the keys", "prepared": "to vote yes", "decided": "the decision",
             "applied": "to apply the writes", "read": "a read's timestamp"}
@@ -34,6 +37,7 @@ class Shards(Teller):
         self.skews: dict[str | None, dict[str, Any]] = {}
         self.choices: dict[tuple[str, float], str] = {}     # how a transaction has come by a proposed timestamp
         self.stopped: list[str] = []
+        self._reads: set[tuple[str, Any]] = set()       # the servers that reads have reached, with their timestamps
         self.order = self.anomaly = ""
         self.confirmed: float | None = None     # the timestamp of the last write whose client has its result
         self.early: tuple[float, int] | None = None     # the highest timestamp confirmed too soon, and when
@@ -45,7 +49,7 @@ class Shards(Teller):
             self.skews[event.node] = event.detail
         if isinstance(said, TurningPoint):
             explain = {"sees": self._why_seen, "ends wait": self._why_past}.get(said.series)
-            return said.retold(said.with_reason((*explain(event), said[1]))) if explain else None
+            return said.retold(with_fact(said, (*explain(event), said[1]))) if explain else None
         node = self.scene.nodes.get(event.node or "")
         if said is None or node is None:
             return None
@@ -58,8 +62,8 @@ class Shards(Teller):
             reason = ""
             if previous is not None and previous < self.confirmed:
                 reason = f"Its timestamp {self.confirmed} is higher than the previous write's, {previous}."
-            said = say((f"{node.id}'s {_code(event.detail['result']['wrote'])} {confirmed}",
-                        f"{node.id}'s commit {confirmed}"), reason)
+            said = attest((f"{node.id}'s {_code(event.detail['result']['wrote'])} {confirmed}",
+                           f"{node.id}'s commit {confirmed}"), reason)
             return turning(said, "commits", event.id, major=True, why=True)
         changed = changed_state(event)
         if "proposal" in changed and (proposal := node.fields["proposal"]) and proposal[0] == "decided":
@@ -79,15 +83,15 @@ class Shards(Teller):
                     return turning(said, "ignores a lock", name, major=True, why=True)
                 is_highest = timestamp > self.facts.before[node.id]["highest"]
                 higher = ", higher than any it has used" if is_highest else ""
-                said = said.with_reason(f"It asks for a timestamp of at least {timestamp}{higher}.")
+                said = with_fact(said, f"It asks for a timestamp of at least {timestamp}{higher}.")
                 return turning(said, "prepares", name, why=True, times=2)
             if step == "decided" and is_new:
                 self._note_decision(name, timestamp)
                 self.waiting[name], self.writes[name] = node.id, entry["writes"]
                 choice = self.choices.get((name, timestamp), "")
                 hurries = "There is no commit wait." if name in node.state.get("waited", ()) else ""
-                said = say((f"{node.id} assigns timestamp {timestamp} to {_code(entry['writes'])}", said[0]),
-                           (f"{choice} {hurries}".strip(), hurries))
+                said = attest((f"{node.id} assigns timestamp {timestamp} to {_code(entry['writes'])}", said[0]),
+                              (f"{choice} {hurries}".strip(), hurries))
                 return turning(said, "decides", name, major=True, why=True)
             if step == "applied" and name in self.prepared and entry != self.facts.before[node.id]["ledger"].get(name):
                 return turning(said, "applies", name, node.id, times=2)
@@ -108,6 +112,8 @@ class Shards(Teller):
         if (clock := self._clock(event)) is None:
             return ""
         if (margin := round(timestamp) - clock) > 0:
+            if self.facts.is_users(event.node):
+                return f"That is {margin} ms after clock time {clock}."
             return f"It adds {margin} ms of uncertainty to clock time {clock}."
         return f"That is {-margin} ms before clock time {clock}." if margin else (
             f"Its clock reads {clock}, with no margin added.")
@@ -116,7 +122,9 @@ class Shards(Teller):
         """Compares the timestamp that a leader has waited for with its clock, and with the true time."""
         at = self.decided[self.scene.nodes[str(event.node)].state["waited"][-1]]
         now, clock = event.time_us / 1000, self._clock(event)
-        if at >= now:
+        if at >= now and self.facts.is_users(event.node):
+            yield f"Timestamp {at} has not passed, since the true time is only {now:.0f}."
+        elif at >= now:
             yield f"It assumes timestamp {at} has passed, but the true time is only {now:.0f}."
         elif clock is not None and clock > at:
             yield f"Its clock reads {clock}, so {at} has passed if the error is under {clock - at:.0f} ms."
@@ -156,6 +164,10 @@ class Shards(Teller):
         self.decided[name] = timestamp
 
     def tell_situation(self) -> str | None:
+        situation = self._situation()
+        return Attested(situation) if situation and not self.stopped else situation
+
+    def _situation(self) -> str | None:
         if self.stopped:
             return f"Group `{self.stopped[0]}` has no working majority. A new election or write cannot succeed there."
         for name, leader in list(self.waiting.items()):
@@ -176,22 +188,24 @@ class Shards(Teller):
     def _shards(self, event: Event) -> Said | None:
         me = event.node or ""
         if event.kind == "start":
-            return say("The servers start", "Each group needs a leader first.")
+            return attest("The servers start", "Each group needs a leader first.")
         if event.kind == "invoke":
             command = str(event.detail["command"])
-            return say(f"{me} {'writes' if '=' in command else 'reads'} {_code(command)}",
-                       "It asks the coordinator's group." if "=" in command else "It does not acquire any locks.")
+            return attest(f"{me} {'writes' if '=' in command else 'reads'} {_code(command)}",
+                          "It asks the coordinator's group." if "=" in command else "It does not acquire any locks.")
         if event.kind == "complete":
             result = event.detail["result"]
             if "read" in result:
                 seen = {key: "nothing" if value is None else value for key, value in result["read"].items()}
-                said = say(f"{me} sees {_code(seen)}", f"It has read at timestamp {result['timestamp']}.")
+                said = attest(f"{me} sees {_code(seen)}", f"It has read at timestamp {result['timestamp']}.")
                 return turning(said, "sees", seen, major=True, why=True)
             began = self.facts.invoked[me, event.detail["number"]]
-            return say(f"{me}'s transaction has ended after {(event.time_us - began) / 1000:.0f} ms",
-                       f"{_code(result['wrote'])} has timestamp {result['timestamp']}.")
+            return attest(f"{me}'s transaction has ended after {(event.time_us - began) / 1000:.0f} ms",
+                          f"{_code(result['wrote'])} has timestamp {result['timestamp']}.")
         if me in self.scene.clients:
             return say(f"{me} resends its request", self._why_no_result()) if event.kind == "timer" else None
+        if (got := self.facts.got(event)) and got.type == "Read":
+            self._reads.add((me, got.fields.get("timestamp")))
         told = self._shard_step(event, me) or self._shard_paxos(event, me)
         if told or event.kind != "deliver":
             return told
@@ -242,15 +256,19 @@ class Shards(Teller):
                 does = "votes yes" if entry["step"] == "prepared" else "starts the transaction"
                 return say(f"Group `{group}` {does}", f"But another transaction still has the lock on {_code(key)}.")
             words = {"writes": _code(entry["writes"]), "timestamp": entry["timestamp"]}
-            return say(f"Group `{group}` {does.format(**words)}", reason.format(**words))
+            return attest(f"Group `{group}` {does.format(**words)}", reason.format(**words))
         if now["highest"] != before.get("highest"):
-            return say(f"Group `{group}` records timestamp {now['highest']}", "A read has asked for this timestamp.")
+            records = f"Group `{group}` records timestamp {now['highest']}", "A read has asked for this timestamp."
+            is_for_read = (me, now["highest"]) in self._reads    # a user's code may set `highest` too
+            return attest(*records) if is_for_read else say(*records)
         if "proposal" in changed_state(event) and now["proposal"]:
             return say(f"{me} proposes {PROPOSED[now['proposal'][0]]}",
                        self._group_shortfall(me) or "The proposal takes effect once a majority has accepted it.")
         if "waited" in changed_state(event):
-            said = say(f"{me} ends the commit wait", "Now its group may apply the writes.")
-            return turning(said, "ends wait", event.id, times=2)
+            waited = self.scene.nodes[me].state["waited"]
+            ends = f"{me} ends the commit wait", "Now its group may apply the writes."
+            is_known = isinstance(waited, list) and bool(waited) and str(waited[-1]) in now["ledger"]
+            return turning(attest(*ends) if is_known else say(*ends), "ends wait", event.id, times=2)
         return None
 
     def _shard_paxos(self, event: Event, me: str) -> Said | None:
@@ -258,7 +276,7 @@ class Shards(Teller):
         if "role" in changed and role == "leader":
             has_past = bool(self.scene.nodes[me].fields["ledger"])
             start = "It resumes from the state in the group's log." if has_past else "It knows of no transaction yet."
-            said = say(f"{me} becomes leader of its group", self._group_shortfall(me) or start)
+            said = attest(f"{me} becomes leader of its group", self._group_shortfall(me) or start)
             return turning(said, "leads", me, why=has_past)
         if "role" in changed and role == "candidate":
             return say(f"{me} tries to become leader of its group",
@@ -276,13 +294,13 @@ class Shards(Teller):
         if self.scene.nodes[me].fields["role"] != "leader":
             return None
         if m.type in ("Write", "PrepareWrites"):
-            return say(f"{me} is asked to {'commit' if m.type == 'Write' else 'prepare'}",
-                       f"The transaction is {_code(m.fields['writes'])}.")
+            return attest(f"{me} is asked to {'commit' if m.type == 'Write' else 'prepare'}",
+                          f"The transaction is {_code(m.fields['writes'])}.")
         if m.type == "Read":
-            return say(f"{me} is asked for {_code(m.fields['key'])}", f"{m.source} reads at timestamp {timestamp}.")
+            return attest(f"{me} is asked for {_code(m.fields['key'])}", f"{m.source} reads at timestamp {timestamp}.")
         if m.type == "Prepared":
-            return say(f"{me} gets a yes vote from {m.source}", f"The prepare timestamp is {timestamp}.")
-        return say(f"{me} learns the decision", f"The timestamp is {timestamp}.") if m.type == "Commit" else None
+            return attest(f"{me} gets a yes vote from {m.source}", f"The prepare timestamp is {timestamp}.")
+        return attest(f"{me} learns the decision", f"The timestamp is {timestamp}.") if m.type == "Commit" else None
 
 
 def _contested_key(node: NodeScene, name: str) -> str | None:
