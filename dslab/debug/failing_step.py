@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from dslab.check.exercises.divergence import Divergence
 from dslab.check.exercises.pointer import Pointer
+from dslab.check.exercises.swaps import Culprit
 from dslab.check.invariants import first_violation
 from dslab.sim import BudgetError, DslabError, System
 from dslab.sim.case import Case
@@ -25,6 +26,7 @@ from .replays import record, replay
 from .symptoms import (
     Monitor,
     Symptom,
+    culprit_symptoms,
     divergence_symptom,
     error_symptoms,
     judged_symptoms,
@@ -91,15 +93,18 @@ def find_hint(
     is_students: Callable[[str], bool] | None = None,
     error: DslabError | None = None,
     divergence: Divergence | None = None,
+    culprit: Culprit | None = None,
     exercise: str = "",
     budget: int = MOST_EVENTS,
-    is_wrong_by: Callable[[float], bool] | None = None,
+    is_wrong_by: Callable[..., bool] | None = None,
     said: str = "",
     ignored: tuple[type[Exception], ...] = (Exception,),
 ) -> Hint | None:
     """Replays a failed run for `hint_in`. It gives None if that fails, because no verdict may be lost over a hint."""
     if is_wrong_by:
         monitor = partial(judged_symptoms, is_wrong_by, said)
+    if culprit:
+        monitor = partial(culprit_symptoms, culprit)
     with suppress(*ignored):  # an error brings its own run, so that an endless loop is not waited for again
         recording = (
             replay(system, error.trace, error=error, window=WINDOW)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from bisect import bisect_left
 from collections import Counter, defaultdict
@@ -10,6 +11,7 @@ from functools import partial
 from typing import NamedTuple
 
 from dslab.check.exercises.divergence import Divergence
+from dslab.check.exercises.swaps import Culprit
 from dslab.sim import Trace
 from dslab.sim.trace import MessageRecord
 
@@ -102,6 +104,14 @@ def divergence_symptom(recording: Recording, divergence: Divergence) -> Symptom:
     return Symptom(event, f"{moment} With your answer, {mine}, but with a correct answer, {right}.", steps)
 
 
+def culprit_symptoms(culprit: Culprit, recording: Recording, _: int | None) -> list[Symptom]:
+    """Returns the statements of the method that an experiment has blamed, in the call that decides the run."""
+    steps = [step for step in steps_in(recording, culprit.event)
+             if any(call.function.rpartition(".")[2] == culprit.method for call in step.stack())]
+    sentence = f"This run does not fail if a correct `{culprit.method}` replaces yours."
+    return [Symptom(culprit.event, sentence, steps)] if steps else []
+
+
 def error_symptoms(recording: Recording) -> list[Symptom]:
     """The statement that raised the run's error, or else what the last handler did."""
     last = recording.steps[-1]
@@ -127,21 +137,33 @@ def safety_symptoms(recording: Recording, event: int) -> list[Symptom]:
     return [Symptom(max((number for number in recording.executions if number <= event), default=event))]
 
 
-def judged_symptoms(is_wrong_by: Callable[[float], bool], said: str, recording: Recording,
+def judged_symptoms(is_wrong_by: Callable[..., bool], said: str, recording: Recording,
                     _: int | None) -> list[Symptom]:
     """A monitor for a judge that names no event. It bisects for the first step after which the judge says the same.
 
     Args:
-        is_wrong_by: whether the judge finds the same fault in the run if that ends at this time, in ms.
-        said: the judge's words. Among the steps of one instant, that of a node which they name is preferred.
+        is_wrong_by: whether the judge finds the same fault in the run if that ends at this time, in ms. A second
+            argument ends the run with that event.
+        said: the judge's words. If no single step completes the fault, that of a node which they name is preferred.
     """
     words = set(re.findall(r"\w+", said))
     events = [recording.trace.events[step.event] for step in recording.steps if course_module(step.file) is None]
     times = {one.time_us / 1000: one.id for one in [*events, *(one for one in events if one.node in words)]}
     # The judge may notice a step only when its message arrives, so each run lasts until just before the next step.
     ends = [ms - 0.001 for ms in list(times)[1:]]
-    event = list(times.values())[bisect_left(ends, True, key=is_wrong_by)]
-    return [Symptom(event)]
+    place = bisect_left(ends, True, key=is_wrong_by)
+    start, end = list(times)[place], [*ends, math.inf][place]
+    # Several steps can share an instant, and the judge may be reacting to the message of an earlier one.
+    stretch = [event for event in recording.trace.events if start <= event.time_us / 1000 <= end]
+    first = bisect_left(stretch, True, key=lambda event: is_wrong_by(event.time_us / 1000, event.id))
+    own = {event.id for event in events}
+    if first < len(stretch):
+        noticed = stretch[first]
+        if noticed.id in own:
+            return [Symptom(noticed.id)]
+        if noticed.kind == "deliver" and noticed.cause in own:
+            return [Symptom(noticed.cause)]
+    return [Symptom(times[start])]
 
 
 def novel_symptoms(recording: Recording) -> list[Symptom]:

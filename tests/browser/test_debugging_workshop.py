@@ -81,7 +81,9 @@ def test_each_tool_shows_why_the_queue_is_stuck(page: Page, lab_url: str):
     expect(output.get_by_label("Result of the check")).to_contain_text("2 False")
     output.get_by_role("button", name="Try again with my code").scroll_into_view_if_needed()
     open_details(output)
-    expect(output.locator(".ds-chip-failure")).to_contain_text("Requests are answered")
+    # The tab Code moves the cursor to the quoted lines, where c1 has not waited long yet.
+    expect(output.locator(".ds-chip-ahead")).to_contain_text("“Requests are answered” fails at 1.000 s")
+    expect(output.locator(".ds-chip-failure")).to_have_count(0)
     output.get_by_role("button", name="What the run shows").click()
     expect(output.locator(".ds-dbg-hint code", has_text="worker_ready")).to_be_visible()
     output.get_by_role("button", name="What the run shows").click()

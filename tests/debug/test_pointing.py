@@ -59,11 +59,13 @@ def fail(monkeypatch):
     return run
 
 
-@pytest.mark.parametrize("number", [35, 37])
-def test_the_first_differing_step_is_quoted_from_the_exercises_own_cell(fail, number):
+# The first difference of mistake 35 only delays an entry. A later step sends one for the wrong index.
+@pytest.mark.parametrize(("number", "is_first_difference"), [(35, False), (37, True)])
+def test_the_harmful_step_is_quoted_from_the_exercises_own_cell(fail, number, is_first_difference):
     failed, line = fail(number)
     assert ("", line) in [(quoted.file, quoted.number) for quoted in failed.pointer.lines]
-    assert failed.expected.startswith("With a correct answer") and not failed.pointer.is_finding
+    assert failed.expected.startswith("With a correct answer") == is_first_difference
+    assert not failed.pointer.is_finding
 
 
 def test_a_line_of_the_course_is_not_said_to_be_skipped(fail):
@@ -150,8 +152,8 @@ def test_a_request_that_runs_twice_is_named_with_the_condition_that_let_it(fail)
 
 
 def test_a_value_from_an_earlier_event_is_traced_to_the_line_that_wrote_it(fail):
-    failed, _ = fail(("steps-restart", "= (entry.number, result)", "= (number, result)"))
-    origin = r"read `self.sessions`, which line \d+ last wrote at \d+ ms: `.* = \(number, result\)`"
+    failed, _ = fail(("remember-replies", "= (sender, m.number)", "= m.number"))
+    origin = r"read `self.replies\[1\]`, which line \d+ last wrote at \d+ ms: `.* = self.run\(m.command\)`"
     assert re.search(origin, failed.pointer.reason) and not failed.pointer.is_finding
 
 

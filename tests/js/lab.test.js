@@ -619,6 +619,12 @@ test("the lab of a stall says where progress ended", () => {
   assert.equal(it.find(".ds-chip-ahead").textContent, "Stalls at 1.800 s. The goal is still unmet at 21.650 s.");
 });
 
+test("before a check's failure is true, the lab names the check and the time", () => {
+  const failure = { title: "Requests are answered", text: "c1 has waited.", actions: [], harm: { us: 1_500_000, event: 150, link: "" } };
+  const it = lab({ spec: { failure } });
+  assert.equal(it.find(".ds-chip-ahead").textContent, "The check “Requests are answered” fails at 1.500 s. Press play.");
+});
+
 test("in a calm lab, a chosen failure does not hide a later one", () => {
   const run = electionRun();
   const event = run.events.length - 1;

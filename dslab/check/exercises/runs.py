@@ -8,7 +8,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Any, Protocol
 
-from dslab.sim import DslabError, Node, System, Trace, simulate
+from dslab.sim import DslabError, Node, Simulation, System, Trace, simulate
 from dslab.sim.case import Case
 from dslab.sim.errors import BudgetError, DeterminismError
 from dslab.sim.wording import Coded
@@ -161,9 +161,15 @@ def _start_of_storm(exercise: Exercise, system: System, case: Case, trace: Trace
     return case, trace
 
 
-def _is_wrong_by(exercise: Exercise, system: System, case: Case, wrong: list[str], ms: float) -> bool:
-    """Whether the exercise already says `wrong` about a run that ends at this time."""
-    return exercise.judge(case, _simulate_case(system, case._replace(until=ms))) == wrong
+def _is_wrong_by(exercise: Exercise, system: System, case: Case, wrong: list[str], ms: float,
+                 last_event: int | None = None) -> bool:
+    """Whether the exercise already says `wrong` about a run that ends at this time, or with this event."""
+    if last_event is None:
+        return exercise.judge(case, _simulate_case(system, case._replace(until=ms))) == wrong
+    run = Simulation(system, case.seed, case.schedule, budget=MOST_EVENTS)
+    run.run(ms, lambda _: (run.current or 0) >= last_event)
+    run.close()
+    return exercise.judge(case, run.trace()) == wrong
 
 
 def _simulate_case(system: System, case: Case) -> Trace:

@@ -93,10 +93,10 @@ function failureChip(doc, { title, text }, when = "") {
 }
 
 /** The lab of a stall opens where progress ended, long before the verdict. */
-function comingFailureChip(doc, breaksUs, stalledUs) {
+function comingFailureChip(doc, breaksUs, stalledUs, what = "Breaks") {
   const [news, more] = stalledUs < breaksUs
     ? [`Stalls at ${clockText(stalledUs)} s.`, ` The goal is still unmet at ${clockText(breaksUs)} s.`]
-    : [`Breaks at ${clockText(breaksUs)} s.`, " Press play."];
+    : [`${what} at ${clockText(breaksUs)} s.`, " Press play."];
   return h(doc, "span", { class: "ds-chip ds-chip-ahead" }, icon(doc, "next"), h(doc, "span", {}, h(doc, "b", {}, news), more));
 }
 
@@ -104,7 +104,8 @@ function comingFailureChip(doc, breaksUs, stalledUs) {
 function checkChip(ctx) {
   const { doc, spec } = ctx;
   if (hasCheckFailed(ctx)) return failureChip(doc, { ...spec.failure, ...spec.failure.harm }, checkedFailureTime(ctx));
-  return comingFailureChip(doc, checkedFailureUs(spec));
+  const { title } = spec.failure;
+  return comingFailureChip(doc, checkedFailureUs(spec), undefined, title ? `The check “${title}” fails` : undefined);
 }
 
 /** In a calm lab, a violation that the picture does not show must not outshout the sentence about the picture. */
