@@ -161,8 +161,8 @@ def _wrong_output(trace: Trace, told: list[MessageRecord]) -> list[str]:
                 return _incomplete(told, name, found, right)
             if world.nodes[USER].finished:
                 return feedback_lines(("Expected", "Finished only when every output file exists"),
-                                      (YOURS, f"sends it to c1 at {_seconds(world.time_us)}, but {name} does not "
-                                              "exist"),
+                                      (YOURS, f"sends Finished to c1 at {_seconds(world.time_us)}, but {name} does "
+                                              "not exist"),
                                       question=f"How does your coordinator know that {name} itself is complete?")
     return []
 
