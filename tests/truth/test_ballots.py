@@ -234,3 +234,15 @@ TRUE_WITH_LESS = [
 )
 def test_a_hidden_attribute_makes_no_sentence_false(make):
     assert changed_by_hiding(make(), TRUE_WITH_LESS) == []
+
+
+@pytest.mark.parametrize(
+    ("delivery", "headline"),
+    [("ClientRequest", "n1 starts ballot 1.n1"), ("Promise", "n1 proposes v"), ("Accept", "accepts v under ballot")],
+)
+def test_a_step_is_told_while_its_messages_still_wait_for_the_disk(delivery, headline):
+    system = paxos.cluster(3).replace(disk=20)
+    whole = play(system, TWO_CLIENTS[0], until=600).trace
+    arrival = min(m.end_event for m in whole.messages if m.type == delivery)
+    cut = play(system, TWO_CLIENTS[0], until=whole.events[arrival].time_us // 1000 + 1)
+    assert headline in words(cut)

@@ -1,7 +1,8 @@
 """What the proposers and acceptors of a single decree have sent each other.
 
-Students name their attributes freely, so the record rests on messages. The one exception is a server that plays all
-roles. It answers itself without a message, and its own promise and acceptance are read from what it shows.
+Students name their attributes freely, so the record rests on messages. There are two exceptions. A server that plays
+all roles answers itself without a message, so its own promise and acceptance are read from what it shows. And if one
+of the course's proposers is still waiting for its disk, its attributes say what it is about to send.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from .teller import STEPS, Facts
 
 ANSWERS = {"Prepare": "Promise", "Accept": "Accepted"}
 _ACCEPTOR_FIELDS = frozenset({"promised", "accepted_ballot", "accepted_value"})
+_PROPOSER_FIELDS = frozenset({"ballot", "phase", "wish", "value"})
 _MESSAGE_FIELDS = {
     "Prepare": {"ballot"},
     "Promise": {"ballot", "accepted_ballot", "accepted_value"},
@@ -126,6 +128,25 @@ class BallotRecord:
         sent = self._sent.get(event.id, [])
         return [record for record in sent if record.type in types] if sent and types else sent
 
+    def requests(self, event: Event, kind: str) -> list[dict[str, Any]]:
+        """Return the fields of each `Prepare` or `Accept` that a step sends.
+
+        The run may end, or the proposer may crash, before the disk write that these messages wait for. One of the
+        course's proposers has taken the step all the same, and its story must not depend on what comes later.
+        """
+        if sent := self.sent(event, kind):
+            return [record.fields for record in sent]
+        fields = self._facts.scene.nodes[str(event.node)].fields
+        if event.kind not in STEPS or self._facts.is_users(event.node) or not fields.keys() >= _PROPOSER_FIELDS:
+            return []
+        changed = changed_state(event)
+        if kind == "Prepare":
+            return [{"ballot": fields["ballot"]}] if "ballot" in changed else []
+        is_new = "ballot" in changed or "value" in changed
+        if is_new and fields["value"] is not None:
+            return [{"ballot": fields["ballot"], "value": fields["value"]}]
+        return []
+
     def is_answered_later(self, event: Event, request: MessageRecord) -> bool:
         """Return whether the reply to a request leaves after this event, as it may with an acceptor that defers it."""
         reply = request.target, request.source, ANSWERS[request.type], repr(request.fields["ballot"])
@@ -181,7 +202,7 @@ class BallotRecord:
         if proposal not in self.chosen and self.is_majority(len(voters)):
             self.chosen.append(proposal)
 
-    def note_own_answers(self, me: str, request: MessageRecord) -> None:
+    def note_own_answers(self, me: str, kind: str, request: dict[str, Any]) -> None:
         """Note how a server that plays all roles has answered the `Prepare` or `Accept` that it sends to the others."""
         if me not in self.acceptors:
             return
@@ -189,14 +210,14 @@ class BallotRecord:
         if not fields.keys() >= _ACCEPTOR_FIELDS:
             self.secretive.add(me)
             return
-        ballot = request.fields["ballot"]
-        if request.type == "Prepare" and fields["promised"] == ballot:
+        ballot = request["ballot"]
+        if kind == "Prepare" and fields["promised"] == ballot:
             self.note_promise(me, ballot)
             # With a quorum of one, it has already accepted its own proposal in this step.
             earlier = self._facts.before.get(me, {})
             report = Proposal(earlier.get("accepted_ballot"), earlier.get("accepted_value"))
             self.round(me, ballot).reports.setdefault(me, report)
-        elif request.type == "Accept" and report_in(fields) == (ballot, request.fields["value"]):
+        elif kind == "Accept" and report_in(fields) == (ballot, request["value"]):
             self.accepted[me] = report_in(fields)
             self.note_vote(me, report_in(fields))
             self.round(me, ballot).voters.add(me)

@@ -102,6 +102,9 @@ class Acceptors(Choices):
             return self._too_late(event, got, bool(replies) or stores, *higher)
         if replies:
             return self._promises(me, replies[0]) if got.type == "Prepare" else self._accepts(got)
+        has_stored = not {"accepted_ballot", "accepted_value"}.isdisjoint(changed_state(event))
+        if got.type == "Accept" and has_stored and me not in self._users:
+            return self._accepts(got)   # its reply is waiting for the disk
         is_repeated = got.type == "Prepare" and ballot == self._held(me)[0]
         # One of the course's acceptors is silent here only if a crash interrupts its disk write.
         if is_repeated or me not in self._users or me in self._record.secretive or self._record.sent(event):
@@ -253,13 +256,13 @@ class Ballots(Acceptors):
         return self._turn if event.kind in STEPS else None
 
     def _starts(self, event: Event) -> Said | None:
-        me, prepares = str(event.node), self._record.sent(event, "Prepare")
+        me, prepares = str(event.node), self._record.requests(event, "Prepare")
         if not prepares:
             return None
         previous = self._latest.get(me) if me in self._trying else None
-        begun = self._latest[me] = self._record.round(me, prepares[0].fields["ballot"])
+        begun = self._latest[me] = self._record.round(me, prepares[0]["ballot"])
         self._trying.add(me)
-        self._record.note_own_answers(me, prepares[0])
+        self._record.note_own_answers(me, "Prepare", prepares[0])
         if begun is previous:
             return None
         begun.wish = self.scene.nodes[me].fields.get("wish")
@@ -318,12 +321,12 @@ class Ballots(Acceptors):
 
     def _proposes(self, event: Event) -> Said | None:
         me, told = str(event.node), None
-        for accept in self._record.sent(event, "Accept"):
-            held, value = self._record.round(me, accept.fields["ballot"]), accept.fields["value"]
+        for accept in self._record.requests(event, "Accept"):
+            held, value = self._record.round(me, accept["ballot"]), accept["value"]
             if value in held.values:
                 continue
             held.values.append(value)
-            self._record.note_own_answers(me, accept)
+            self._record.note_own_answers(me, "Accept", accept)
             proposes = f"{me} proposes `{brief(value)}`"
             headline = (f"{proposes} under {named(held.ballot)}", proposes)
             if held.values[1:]:
