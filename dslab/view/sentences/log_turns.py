@@ -190,12 +190,14 @@ class LogTurns(LogTeller):
         rivals = [entry for index, entry in enumerate(lost, first) if (index, entry) in self.commits.rivals]
         twins = [entry for entry in (*self.committed.values(), *node.log[same:]) if _command(entry) == what]
         sender = self.sender_with(event, first, node.entry_at(first))
+        # "Never committed" would deny a committed entry that has the same command and the same term.
+        has_double = bool(twins) and twins[0] in self.committed.values() and entry_term(twins[0]) == entry_term(lost[0])
         if done:
             said = attest(headline, f"That violates safety: {_command(done[0])} had been committed.")
         elif rivals:
             reason = f"That violates safety: {_command(rivals[0])} had wrongly been treated as committed."
             said = attest(headline, reason)
-        elif not self.shows_commits():
+        elif has_double or not self.shows_commits():
             said = attest(headline, f"{sender} has {_command(node.log[same])} instead." if sender else "")
         elif twins and 0 < entry_term(lost[0]) != entry_term(twins[0]):
             said = self._loses_twin(node, lost[0], twins[0], sender)
