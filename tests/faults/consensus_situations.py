@@ -181,7 +181,7 @@ CLAIMS = {
     rf"{AWAY}, and there is no leader\.": lambda t, why: away(t, why) and nobody_leads(t),
     rf"{AWAY}, and (\w+) is leader\.": lambda t, why, name: away(t, why, name) and leads(t, name),
     r"There is no leader, and no server can reach a majority\.": lambda t: nobody_leads(t) and no_majority(t),
-    r"There is no leader, because candidates keep timing out before they win\.": lambda t: (
+    r"There is no leader, (?:because|and) candidates keep timing out before they win\.": lambda t: (
         nobody_leads(t) and past(t).timeouts > 1
     ),
     r"(\w+) and (\w+) both believe they are leader\.": lambda t, a, b: leads(t, a) and leads(t, b),
@@ -200,6 +200,9 @@ CLAIMS = {
         leads(t, name) and bool(t.get(name, "configuration").outgoing)
     ),
     r"(\w+) is leader, and (.*) from an earlier term is not committed yet\.": lambda t, name, what: (
+        inherited(t, name, what) > 0
+    ),
+    r"(\w+) is leader, and has not committed (.*) from an earlier term yet\.": lambda t, name, what: (
         inherited(t, name, what) > 0
     ),
     r"(\w+) is leader, and has not committed its entry (\d+) yet\.": lambda t, name, index: (

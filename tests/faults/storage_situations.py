@@ -86,8 +86,29 @@ def lacks_quorum(truth, name, need, key, reached):
 
 
 def writes_back(truth, name, value):
-    reads = [call for call in going(truth, "reads", [name]) if spells(value, call["value"])]
-    return truth.up(name) and any(call["repairs"] for call in reads)
+    """A student's replica need not list its `repairs`, so a `Write` that it has sent for the read counts too."""
+    written = [
+        (message.fields["operation"].split()[0], message.fields["value"])
+        for message in sent_so_far(truth, name)
+        if message.type == "Write"
+    ]
+    return truth.up(name) and any(
+        read["repairs"] or (operation, read["value"]) in written
+        for operation, read in truth.get(name, "reads").items()
+        if read["state"] == "going" and spells(value, read["value"])
+    )
+
+
+def sent_so_far(truth, name):
+    """Returns a node's messages up to now, with those that only wait for a disk write that it has already begun."""
+
+    def step_of(message):
+        event = truth.trace.events[message.sent_event]
+        return event.cause if event.kind == "write" else event.id
+
+    return [
+        message for message in truth.trace.messages if message.source == name and step_of(message) <= truth.event.id
+    ]
 
 
 def has_write_alone(truth, text, holder):
