@@ -110,5 +110,7 @@ def _flags(record: MessageRecord) -> list[str]:
 
 
 def _written(record: MessageRecord, fields: Collection[str]) -> str:
-    inside = ", ".join(f"{name}={as_written(record.fields[name])}" for name in fields)
+    # A field without a value is noise, like the `leader` of a `ClientReply` in a protocol that has no leader.
+    given = [name for name in fields if record.fields[name] is not None]
+    inside = ", ".join(f"{name}={as_written(record.fields[name])}" for name in given)
     return f"{record.type}({inside})" if inside else message_name(record)
