@@ -125,7 +125,7 @@ def test_the_banner_tells_of_a_stall_only_when_the_run_has_ended(page: Page, mon
     sentences = page.locator(".ds-chips")
     play = page.locator(".ds-play")
     play.click()
-    expect(sentences).to_contain_text("Breaks at 2.500 s")
+    expect(sentences).to_contain_text("fails at 2.500 s")
     expect(sentences).not_to_contain_text("has waited")
     play.press("End")
     expect(sentences).to_contain_text("At 2.500 s: c1 has waited 1900 ms")
