@@ -38,7 +38,9 @@ def _is_text(node):
     return isinstance(node, ast.Constant) and isinstance(node.value, str)
 
 
-class _Garbler(ast.NodeTransformer):
+class Garbler(ast.NodeTransformer):
+    """Rewords the messages in a module."""
+
     def visit_Expr(self, node):
         is_docstring = _is_text(node.value)
         return node if is_docstring else self.generic_visit(node)
@@ -94,7 +96,7 @@ def environment_with(folder, garbled=()):
         for path in (root / "dslab").rglob("*.py"):
             module = ".".join(path.relative_to(root).with_suffix("").parts).removesuffix(".__init__")
             if _is_chosen(module, garbled):
-                tree = _Garbler().visit(ast.parse(path.read_bytes()))
+                tree = Garbler().visit(ast.parse(path.read_bytes()))
                 path.write_text(ast.unparse(tree), "utf-8")
     return os.environ | {"PYTHONPATH": os.pathsep.join([str(root), str(ROOT)]), "PYTHONHASHSEED": "0"}
 
