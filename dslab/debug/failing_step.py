@@ -10,8 +10,7 @@ from pathlib import Path, PureWindowsPath
 from typing import NamedTuple
 
 from dslab.check.exercises.divergence import Divergence
-from dslab.check.exercises.pointer import Pointer
-from dslab.check.exercises.swaps import Culprit
+from dslab.check.exercises.pointer import Culprit, Pointer
 from dslab.check.invariants import first_violation
 from dslab.sim import BudgetError, DslabError, System
 from dslab.sim.case import Case

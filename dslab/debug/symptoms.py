@@ -11,7 +11,7 @@ from functools import partial
 from typing import NamedTuple
 
 from dslab.check.exercises.divergence import Divergence
-from dslab.check.exercises.swaps import Culprit
+from dslab.check.exercises.pointer import Culprit
 from dslab.sim import Trace
 from dslab.sim.trace import MessageRecord
 

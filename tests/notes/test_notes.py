@@ -65,7 +65,7 @@ def test_no_notes_go_untested():
 
 @each_part
 def test_every_switch_has_a_short_name_of_its_own(place):
-    names = FOLDERS[place].settings.table("switches").keys
+    names = FOLDERS[place].settings.table("switches").values
     assert list(names) == re.findall(rf"^\| ({LABEL}) \|", notes(place), re.MULTILINE)
     assert len(set(names.values())) == len(names)
     assert all(0 < len(name) <= 25 for name in names.values())
@@ -121,7 +121,7 @@ def test_the_fields_terms_are_defined(place):
     found = definitions_in(PARTS[place])
     assert all(one.terms for one in found)
     defined = {term.lower() for one in found for term in one.terms}
-    assert not {term.lower() for term in FOLDERS[place].settings.keys["terms"]} - defined
+    assert not {term.lower() for term in FOLDERS[place].settings.values["terms"]} - defined
 
 
 @each_part

@@ -16,6 +16,13 @@ from .importer import importer
 _HEADING = re.compile(r"(?m)^\s*# -+ exercise: ([a-z0-9-]+)")
 
 
+class Culprit(NamedTuple):
+    """A method that causes a failure, and the event after which the course's version can no longer prevent it."""
+
+    method: str
+    event: int
+
+
 @dataclass(frozen=True)
 class Quotation:
     """One line of the student's code.

@@ -12,10 +12,10 @@ from bisect import bisect_left
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from types import CellType, FunctionType
-from typing import Any, NamedTuple
+from typing import Any
 
 from dslab.check.exercises.divergence import Divergence, find_divergence, limits_of_hint
-from dslab.check.exercises.pointer import TrialSpentError
+from dslab.check.exercises.pointer import Culprit, TrialSpentError
 from dslab.check.exercises.printed import captured
 from dslab.check.invariants import Verdict
 from dslab.sim import DslabError, System, Trace, simulate
@@ -28,13 +28,6 @@ Judged = Callable[[System, Case, int], tuple[Trace, Verdict | None]]
 RESTART = ("durable", "on_start")
 _DISK_MS = 100  # for which a run continues after a step, because the step's messages may wait for a disk
 _MOST_EVENTS = 15_000  # of one experiment; a count, unlike a time, is the same on every machine
-
-
-class Culprit(NamedTuple):
-    """A method that causes a failure, and the event after which the course's version can no longer prevent it."""
-
-    method: str
-    event: int
 
 
 def with_ready_methods(own: type, ready: type, names: Collection[str]) -> type:
