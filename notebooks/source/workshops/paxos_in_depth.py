@@ -538,7 +538,7 @@ my_actions = [
     {"at": 100, "do": "heal"},
 ]
 
-# %% name="paxos-break-it-mutant-only-given" tags=["mutant"] property="break no property" catalogue="C26"
+# %% name="paxos-break-it-mutant-only-given" tags=["mutant"] property="breaks no property" catalogue="C26"
 my_actions = [
     {"at": 70, "do": "crash", "node": "a1"},
 ]
