@@ -69,4 +69,7 @@ def key_frames(
         told = told or [0, len(events) - 1]
         add([told[i * (len(told) - 1) // 3] for i in range(4)], 1)
     most = FRAMES if len(reading.servers) <= MANY else FRAMES_OF_MANY
-    return sorted(sorted(weight, key=lambda event: (-weight[event], event))[:most])
+    chosen = sorted(weight, key=lambda event: (-weight[event], event))[:most]
+    # A server that leads from its start is drawn once the others have started too.
+    opening = max((event for event in says if events[event].kind == "start"), default=0)
+    return sorted({event if event in also else max(event, opening) for event in chosen})

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from dslab import Lab, at, pbft, raft, rpc, show_without
+from dslab import Lab, Node, System, at, message, pbft, raft, rpc, show_without
 from dslab.sim.shown_as import WORDS
 from dslab.view import read, storyboard
 from dslab.view.words import plain_text
@@ -90,6 +90,37 @@ def test_a_stub_and_a_printer_are_no_servers(stub):
     text = storyboard(read(run.trace), system=run.system).text
     assert text.startswith("print service, 1 server, 1 client and 2 other nodes,")
     assert "servers" not in text
+
+
+@message
+class Install:
+    log: list
+
+
+class Pairs(Node):
+    shown_as = ("election", "log")
+    shows = ("role", "term", "log", "commit_index")
+
+    def on_start(self):
+        self.role, self.term, self.log, self.commit_index = "follower", 1, [], 0
+        if self.id == "n1":
+            self.role, self.log = "leader", [(1, "x=1")]
+            self.broadcast(Install(self.log))
+
+    def on_install(self, sender, m):
+        self.log = list(m.log)
+
+
+def test_the_first_saved_picture_of_a_leader_from_the_start_has_all_servers_started():
+    text = Lab(System(Pairs, nodes=3), until=100)._storyboard().text
+    assert text.partition("0.000 s: ")[2].startswith("Three servers start")
+
+
+@pytest.mark.parametrize("schedule", [[], [at(50, "crash", node="n1")]])
+def test_an_early_picture_is_not_said_to_come_just_before_a_fault(schedule):
+    run = play(System(Pairs, nodes=3), *schedule)
+    board = storyboard(read(run.trace), system=run.system, also=[0])
+    assert "At 0.000 s: n1 is leader in term 1. So far, no entries are committed." in board.svg
 
 
 def test_the_manual_lists_what_each_view_reads():

@@ -16,7 +16,7 @@ from dslab.view.charts.marks import wrapped
 from dslab.view.description import describe
 from dslab.view.gloss import reply_types
 from dslab.view.interleaving import Interleaving, interleaving
-from dslab.view.keyframes import key_frames
+from dslab.view.keyframes import BREAKS, key_frames
 from dslab.view.lanes import Still, draw, lay_out, lay_out_disagreement
 from dslab.view.narrate import narrate_with_story
 from dslab.view.scene import NodeScene, Reading, Scene, scene_at, scenes_at
@@ -79,7 +79,9 @@ def storyboard(
     facts, says = facts or survey(reading), says or narrate_with_story(reading, declared)[0]
     frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
     *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
-    captions = [_caption(facts, says, event, scene, declared) for event, scene in zip(frames, scenes, strict=True)]
+    first_fault = next((event for event in facts["interesting"] if reading.events[event].kind in BREAKS), None)
+    captions = [_caption(facts, says, event, scene, declared, first_fault)
+                for event, scene in zip(frames, scenes, strict=True)]
     if asking:
         captions = [Said((fact, "")) for fact, _ in captions]
     ending = "" if asking else _ending(last, facts, declared)
@@ -186,15 +188,18 @@ def _wrap(words: str, width: int) -> list[str]:
     return lines
 
 
-def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Scene, declared: Wording) -> Said:
+def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Scene, declared: Wording,
+             first_fault: int | None) -> Said:
     if event in says:
         return says[event]
     leaders = scene.leaders()
     if leaders:
-        reason = "This is just before the first fault."
+        is_before_fault = event + 1 == first_fault
+        reason = "This is just before the first fault." if is_before_fault else ""
         if _shows_commits(scene):
             committed = max((c["index"] for c in facts["commits"] if c["event"] <= event), default=0)
-            reason = f"Just before the first fault, {_entries(committed)} committed."
+            when = "Just before the first fault" if is_before_fault else "So far"
+            reason = f"{when}, {_entries(committed)} committed."
         return Said((_leads(leaders[0], declared), reason))
     earlier = [e for e in says if e <= event]
     return says[earlier[-1]] if earlier else Said(("The run begins", ""))
