@@ -123,6 +123,18 @@ def test_an_early_picture_is_not_said_to_come_just_before_a_fault(schedule):
     assert "At 0.000 s: n1 is leader in term 1. So far, no entries are committed." in board.svg
 
 
+class OnlyLog(Pairs):
+    shows = ("log",)
+
+
+def test_lanes_write_a_log_of_pairs_as_its_commands():
+    lab = Lab(System(OnlyLog, nodes=3), until=100)
+    lanes = lab._run(lab.branch).lanes(None)["json"]
+    assert "Install x=1" in lanes
+    assert "log: x=1" in lanes
+    assert "[1, x=1]" not in lanes
+
+
 def test_the_manual_lists_what_each_view_reads():
     manual = (ROOT / "dslab/docs/using-the-library.md").read_text("utf-8")
     table = manual.partition("| word | attributes |")[2].partition("\n\n")[0]

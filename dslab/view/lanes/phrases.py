@@ -8,6 +8,7 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 from dslab.sim.verbs import NODE_VERBS
 from dslab.view.captions import Wording, fill_in
+from dslab.view.entries import entry_text
 from dslab.view.gloss import type_in_words
 from dslab.view.scene import Scene
 from dslab.view.sentences.faults import filled, link_changes
@@ -39,6 +40,13 @@ def value_phrase(value: Any) -> str:
     elif isinstance(value, dict) and "@" not in value and len(value) > MOST_ITEMS:
         return shorten(in_words(dict(islice(value.items(), MOST_ITEMS))) + " …", LONGEST_VALUE)
     return shorten(in_words(value), LONGEST_VALUE)
+
+
+def log_commands(log: Any) -> Any:
+    """Returns a log's last entries, with each pair (term, command) as its command. `value_phrase` needs no more."""
+    if not isinstance(log, list):
+        return log
+    return [entry_text(entry) if isinstance(entry, list) else entry for entry in log[-MOST_ITEMS - 1 :]]
 
 
 def result_phrase(result: Any) -> str:
@@ -76,6 +84,8 @@ def message_phrase(record: MessageRecord, wording: Wording, has_log: bool = Fals
     if record.type in wording.labels:
         return kind, False
     fields = {name: value for name, value in record.fields.items() if value is not None and name not in ENVELOPE}
+    if has_log:
+        fields |= {name: log_commands(fields[name]) for name in ("log", "entries") if name in fields}
     telling = [name for name in (*(record.forged or ()), "command", "result") if name in fields]
     names = list(dict.fromkeys(telling)) or sorted(fields, key=lambda name: not is_simple(fields[name]))
     values = [

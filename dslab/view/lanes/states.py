@@ -9,7 +9,7 @@ from dslab.sim import Event
 from dslab.view.captions import FIELD, Wording
 from dslab.view.scene import NodeScene, changed_state
 
-from .phrases import field_phrase, is_simple, value_phrase
+from .phrases import field_phrase, is_simple, log_commands, value_phrase
 from .text import one_line
 
 MOST_FIELDS = 2
@@ -64,6 +64,8 @@ class States:
         fresh: dict[str, str] = {}
         for name in sorted(changed, key=lambda name: (name != self._beside, not is_simple(node.state[name]))):
             value = node.state[name]
+            if name == "log" and name in node.fields:
+                value = log_commands(value)
             is_empty = value is None or value is False or value in ("", [], {})
             if name in unwanted or (is_empty and (name not in values or name == "logged")):
                 continue
