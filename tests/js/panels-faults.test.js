@@ -66,6 +66,12 @@ test("a matrix cell toggles one direction", () => {
   assert.equal(view.el.querySelector("[data-link='n3>n1']").getAttribute("aria-checked"), "false");
 });
 
+test("a protocol with its own words has no leader to isolate", () => {
+  const labelWith = (more) => createLinksView(fakeContext(document, { spec: more })).el.querySelector("[data-preset=leader]").textContent;
+  assert.equal(labelWith({}), "Isolate leader");
+  assert.equal(labelWith({ own_words: SERVERS }), "Isolate crowned server");
+});
+
 test("the link form sends only what differs from a perfect link", () => {
   const ctx = fakeContext(document);
   const view = createLinksView(ctx);

@@ -71,6 +71,7 @@ export function createLinksView(ctx) {
   const toggleVerb = (source, target) => (frame.cut.has(`${source}>${target}`) ? "mend" : "cut");
   // the ready-made cuts have their shapes only where all links exist
   const presets = (spec.topology ? [] : PRESETS).filter(([name]) => may(["leader", "minority"].includes(name) ? "partition" : "cut"))
+    .map(([name, text]) => [name, name === "leader" && spec.own_words ? "Isolate crowned server" : text])
     .map(([name, text]) => preset(name, () => apply(name, text), () => actionsOf(name)[0], text));
   if (may("link")) presets.push(preset("flaky", () => form.apply(FLAKY), () => ["link", form.onLink(FLAKY)], "Flaky link", flakyWords));
   const heal = h(doc, "button", { class: "ds-btn ds-lab ds-out", type: "button", "data-verb": "heal", onclick: () => ctx.send("heal", {}) }, ctx.icon("heal"), "Heal");
