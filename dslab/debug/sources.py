@@ -85,7 +85,7 @@ class Sources:
         for function in self.reached:
             if is_traced(function.__globals__.get("__name__")) and function.__code__.co_filename != "<string>":
                 self.function(function.__code__, function.__globals__)
-        shown = {"_as_shown", *(name for cls in system.classes.values() for name in cls.shows or ())}
+        shown = {"_as_shown", "_observer", *(name for cls in system.classes.values() for name in cls.shows or ())}
         self.has_observers = any(shown & vars(cls).keys() for cls in self.classes) or any(
             function.code.co_name.startswith("__") and function.code.co_name != "__init__"
             for function in self.functions.values())

@@ -104,6 +104,7 @@ WORDS = {
     "two_phase_commit": Word("it saves its `state` in a transaction with a manager, as in `two_phase_commit`"),
     "walkthrough": Word("a Raft server's routine steps belong in the story too, as in `raft.guides.Narrated`"),
     "zab": Word("it is a server, a client or the file in the `zookeeper` model"),
+    "observed": Word("its own attributes begin with `self.`, and the others are derived; see `dslab.sim.observer`"),
     "service": Word("programs can reach it from both sides of a partition, like Maelstrom's lin-kv"),
 }
 

@@ -15,6 +15,7 @@ from typing import Any
 
 from dslab.sim import NodeError, System
 from dslab.sim.guard import check_class, check_portable
+from dslab.sim.observer import is_observed
 
 from .bounds import DUPLICATE, LOSS, Bounds, Ledger
 from .flights import Flights
@@ -52,6 +53,9 @@ class Space:
         self.system, self.bounds, self.judge, self.ordered, self.naive = system, bounds, judge, ordered, naive
         self.names = system.nodes
         check_portable(system.classes, "the explorer")
+        if any(map(is_observed, system.classes.values())):
+            raise NodeError("this system's properties read the messages of a timed run, so the explorer cannot check "
+                            "them: use `find_failure` instead")
         for cls, node in {cls: node for node, cls in reversed(system.classes.items())}.items():
             if node not in system.clients:
                 check_class(cls, node)  # type: ignore[arg-type]  # classes are hashable
