@@ -20,11 +20,38 @@ class LogTeller(Teller):
         super().__init__(facts, nodes)
         self.is_course = facts.wording.users_nodes.isdisjoint(nodes)
         self.commits = Commits()
+        self.knows_indexes = True
 
     def tell_event(self, event: Event) -> Said | None:
         if event.patch and event.node in self.nodes and not {"log", "commit_index"}.isdisjoint(changed_state(event)):
-            self.commits.follow(event, self.scene.nodes[event.node])
+            node = self.scene.nodes[event.node]
+            if self._compacts_without_index(event, node):
+                self.knows_indexes = False
+            else:
+                self.commits.follow(event, node)
+        if not self.knows_indexes:
+            self._disregard_logs()
         return None
+
+    def _compacts_without_index(self, event: Event, node: NodeScene) -> bool:
+        """Whether a server drops committed entries from the start of its log, but shows no `snapshot_index`."""
+        before = self.facts.before.get(node.id, {}).get("log")
+        if "snapshot_index" in node.fields or "log" not in node.fields or not isinstance(before, list):
+            return False
+        dropped = len(before) - len(node.log)
+        if event.kind == "restart" or not 0 < dropped <= node.committed or before[dropped:] != node.log:
+            return False
+        # A faulty follower may delete its whole log because a leader's message has no entries.
+        got = self.facts.got(event)
+        return got is None or "entries" not in got.fields
+
+    def _disregard_logs(self) -> None:
+        """Hides the logs from all tellers, because an entry's place in a log no longer tells its index."""
+        for name in self.nodes:
+            node = self.scene.nodes[name]
+            node.declared -= {"log"}
+            node.fields.pop("log", None)
+            self.facts.before.get(name, {}).pop("log", None)
 
     def shows_commits(self) -> bool:
         """Whether every server shows its commit index. Otherwise nothing can be called uncommitted."""
