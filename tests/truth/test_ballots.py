@@ -8,7 +8,7 @@ from dslab import at, message
 from dslab.protocols import paxos
 from dslab.protocols.paxos import Accept, Accepted, Prepare, Promise, cases, steps, variants
 from dslab.view.words import Basis
-from tests.truth.attested import changed_by_hiding, check_tellers, play
+from tests.truth.attested import changed_by_hiding, check_tellers, false_claims, play
 from tests.truth.ballot_claims import CLAIMS
 from tests.truth.replica_words import told, words
 
@@ -189,7 +189,6 @@ def test_nodes_with_their_own_names_are_explained_like_the_courses():
     [
         (OwnProposer, [ASKS], "p1 has one promise for ballot 1.p1", "ignores"),
         (CountsItself, [ASKS], "p1 has two promises for ballot 1.p1", r"ballot nothing|c\d reports"),
-        (OldPromises, OLD_PROMISE, "It has only one promise, but proposes", "enough promises|two promises for"),
         (PicksAgain, [ASKS], "It has also proposed v under this ballot.", "ignores"),
         (DecidesElse, [ASKS], "p1 treats another as chosen / No majority", "accepted this value|another was accepted"),
         (NeverDecides, [ASKS], "A majority has already accepted its previous ballot.", "succeed"),
@@ -199,6 +198,23 @@ def test_a_proposer_is_told_by_its_messages(proposer, schedule, true, false):
     said = words(asked(schedule, 350, proposer=proposer))
     assert true in said
     assert not re.search(false, said)
+
+
+def test_a_promise_for_an_old_ballot_does_not_count():
+    """The client later turns to p2, whose promises are all for its current ballot."""
+    run = play(steps.asked(proposer=OldPromises), *OLD_PROMISE, until=700)
+    said = words(run).splitlines()
+    assert any(re.match("p1 proposes .* It has only one promise, but proposes", text) for text in said)
+    enough = {text for text in said if re.search("enough promises|two promises for", text)}
+    assert enough == {"p2 proposes v under ballot 1.p2 / It has enough promises and proposes its own value."}
+
+    proposal = next(m for m in run.trace.messages if (m.type, m.source) == ("Accept", "p2"))
+    promises = [m for m in run.trace.messages if (m.type, m.target, m.fate) == ("Promise", "p2", "delivered")]
+    in_time = [m for m in promises if m.end_event <= proposal.sent_event]
+    assert len({m.source for m in in_time}) == 2  # of three acceptors
+    assert all(m.fields["ballot"] == proposal.fields["ballot"] == [1, "p2"] for m in in_time)
+    assert all(m.fields["accepted_ballot"] is None for m in in_time)
+    assert false_claims(run, CLAIMS) == []
 
 
 def test_an_acceptor_that_forgets_its_promise_is_still_held_to_it():
