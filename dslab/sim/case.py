@@ -23,8 +23,9 @@ class Case(NamedTuple):
         seed: any integer.
         progress: whether every request must be answered by the end.
         catalogue: the id of the misconception that the case exposes, such as "C14", or "" if there is none.
-        question: a question for a student whose answer fails this case, which must not give away the fix. Without one,
-            a check asks about the violated property.
+        question: a question for a student whose answer fails this case, which must not give away the fix. It is asked
+            whichever way the case fails, so it should not state what a wrong answer does. Without one, a check asks
+            about the violated property.
 
     Example:
         >>> from dslab import Case, at, raft, simulate

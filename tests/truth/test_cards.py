@@ -201,8 +201,9 @@ def counts_to_one(world):
     return "somebody has counted past one" if any(server.count > 1 for server in world.servers) else None
 
 
-@pytest.mark.parametrize(("note", "is_blamed"), [("hello", True), ("good day", False)])
-def test_a_lecturers_class_gets_the_same_experiment_even_if_it_calls_super(note, is_blamed):
+def counts_too_far(note):
+    """Returns the failure of a class that counts to two. A note other than "hello" is a harmless difference."""
+
     class Answer(Counter):
         def on_greet_timeout(self):
             self.note = note
@@ -218,8 +219,36 @@ def test_a_lecturers_class_gets_the_same_experiment_even_if_it_calls_super(note,
         dslab.verify(
             "count", Answer, cluster, like=lambda nodes, clients: cluster(RightCounter, nodes, 0), cases=[case]
         )
-    assert "`note`" not in caught.value.plain_text()
-    assert ("`count` is then 1" in card_of(caught.value)) == is_blamed
+    return caught.value
+
+
+@pytest.mark.parametrize(("note", "is_blamed"), [("hello", True), ("good day", False)])
+def test_a_lecturers_class_gets_the_same_experiment_even_if_it_calls_super(note, is_blamed):
+    failed = counts_too_far(note)
+    assert "`note`" not in failed.plain_text()
+    assert ("`count` is then 1" in card_of(failed)) == is_blamed
+
+
+@pytest.mark.parametrize("variable", ["DSLAB_GRADING", "DSLAB_GRADING_FOLDER"])
+def test_a_graders_report_lists_no_difference_that_is_not_known_to_be_the_mistake(monkeypatch, variable):
+    monkeypatch.setenv(variable, "1")
+    report = str(counts_too_far("good day"))
+    assert "somebody has counted past one" in report
+    assert "`note`" not in report and "correct answer" not in report
+
+
+# ---- questions
+
+
+def test_a_cases_question_tells_no_event_that_an_early_failure_prevents(notebook):
+    commits_all_it_got = (
+        "class Committing(Committing):\n    def known_committed(self, m):\n        return m.prev_index + len(m.entries)"
+    )
+    notebook.prepare("steps-commitment")
+    notebook.answer("steps-commitment", EXERCISES["steps-commitment"]["code"] + "\n" + commits_all_it_got)
+    failed = notebook.failure(EXERCISES["steps-commitment"]["checks"][0])
+    assert failed.case.name == "figure-8-cut" and "is leader in term 2" in failed.headline
+    assert "term 3" not in failed.question
 
 
 # ---- a class that is half written

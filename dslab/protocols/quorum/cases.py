@@ -49,8 +49,8 @@ HALF_WRITTEN = Case(
     until=1_500,
     clients=3,
     catalogue="S6",
-    question="c2 has read 1 before c3 asks. Which replicas answer c3's read, and does anything guarantee that they "
-             "hold 1?",
+    question="Suppose that c2 reads 1 before c3 asks. Which replicas answer c3's read, and does anything guarantee "
+             "that they hold 1?",
 )
 
 UNKNOWN_WRITE = Case(

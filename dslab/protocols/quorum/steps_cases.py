@@ -386,7 +386,7 @@ FIVE_HALF_WRITTEN = _case(
     nodes=5,
     clients=3,
     catalogue="S6",
-    question="c2's read has made n2 store 1. Can a later read still get two answers without it?",
+    question="If c2's read makes only n2 store 1, can a later read still get two answers without it?",
 )
 
 MEANWHILE = _case(
@@ -403,7 +403,7 @@ MEANWHILE = _case(
     ],
     clients=3,
     catalogue="S6",
-    question="The value that c2 reads is stored again. Should that make it newer than x=2?",
+    question="If the value that c2 reads is stored again, should that make it newer than x=2?",
 )
 
 ONE_NUMBER = _case(
@@ -469,7 +469,7 @@ READER_LACKS_IT = _case(
     until=1_800,
     clients=3,
     catalogue="S6",
-    question="n1 has told c2 that x is 1. Which replicas did it count, and do they all hold 1?",
+    question="Which replicas does n1 count before it may tell c2 that x is 1, and do they all hold 1?",
 )
 
 TWO_OF_SIX = _case(

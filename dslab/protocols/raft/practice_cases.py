@@ -107,7 +107,7 @@ LATE_SNAPSHOT = Case(
     until=650,
     clients=4,
     catalogue="C12",
-    question="n1 has committed y=1 because n3 acknowledged it. Does the slow snapshot hold anything that n3 lacks?",
+    question="Once n3 acknowledges y=1, n1 may commit it. Does the slow snapshot hold anything that n3 lacks?",
 )
 
 OLDER_SNAPSHOT = LATE_SNAPSHOT._replace(

@@ -733,7 +733,7 @@ OTHER_COMMAND = _safety_case(
     until=330,
     clients=2,
     catalogue="C19",
-    question="n1 applies index 1. Whose command is it?",
+    question="Whose command ends up at index 1, and what should n1 do when it learns that this index is committed?",
 )
 
 TOLD_TOO_EARLY = _safety_case(
@@ -788,8 +788,8 @@ FIGURE_8_CUT = _safety_case(
     nodes=5,
     clients=2,
     catalogue="C14",
-    question="n1 is leader in term 3 and commits an entry from term 1. Which server can still win an election without "
-             "that entry?",
+    question="x=1 is an entry from term 1. When does your code first count it as committed, and which server could "
+             "then still win an election without it?",
 )
 
 FIGURE_8_CUT_WIDER = FIGURE_8_CUT._replace(
@@ -845,7 +845,7 @@ ONE_IS_HEARD = Case(
     until=1_500,
     nodes=4,
     catalogue="C15",
-    question="All four servers apply the entry. Which of them can reach the client with a reply?",
+    question="All four servers should apply the entry. Which of them can reach the client with a reply?",
 )
 
 TWO_OF_FOUR = FIVE_SERVERS._replace(
