@@ -5,8 +5,11 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
+from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.folders import NOTEBOOKS
-from dslab.authoring.lint.style import MOST_ADVICE, advice
+from dslab.authoring.lint.style import MOST_ADVICE, advice, lesson_faults
 from dslab.authoring.new_part import write_new_part
 from dslab.authoring.source import parse_source, read_source
 from tests.places import ROOT
@@ -34,6 +37,36 @@ def test_advice_names_the_file_and_the_line(tmp_path):
     assert "`Prediction`" in shape and "one exercise" in shape and '"reading"' in shape and '"why"' not in shape
     assert sentence.startswith("11_own/spares/lesson.py, line 5: split this 36-word sentence")
     assert sentence.endswith(': "Given … euros, we must decide and wait and wait and wait …"')
+
+
+WARM_UP = ("pick", "def pick(): ...", 15)
+PROPERTY = ("vote-property", "def holds(): ...", 5)
+ACCEPTOR = ("acceptor", "class Acceptor: ...", 25)
+PROPOSER = ("proposer", "class Proposer: ...", 35)
+
+
+@pytest.mark.parametrize(("exercises", "remedy"), [
+    ([WARM_UP], None),
+    ([ACCEPTOR], None),
+    ([WARM_UP, PROPOSER], None),
+    ([WARM_UP, PROPERTY, ACCEPTOR, PROPOSER], None),
+    ([PROPERTY], "set one exercise"),
+    ([PROPOSER], "set one exercise"),
+    ([WARM_UP, ("count", "def count(): ...", 10)], "set one exercise"),
+    ([WARM_UP, ("learner", "class Learner: ...", 40)], "up to 35 minutes"),
+    ([WARM_UP, ACCEPTOR, PROPOSER, ("learner", "class Learner: ...", 10)], "at most 2 classes"),
+])
+def test_a_property_and_two_classes_may_follow_the_first_exercise(exercises, remedy):
+    cells = [SourceCell("markdown", "why", "## Voting", 1, ("why",)), SourceCell("code", "guess", "Prediction()", 2)]
+    for name, code, minutes in exercises:
+        heading = f"### Exercise: write it ({minutes} minutes)"
+        cells.append(SourceCell("markdown", f"{name}-task", heading, 3, ("exercise",), name))
+        cells.append(SourceCell("code", name, code, 4, ("exercise",), name))
+    cells.append(SourceCell("markdown", "reading", "A paper.", 5, ("reading",)))
+    source = Source(Path("11_own"), "11-own", tuple(cells))
+    (number,) = source.numbered
+    faults = lesson_faults(source, number)
+    assert [remedy in fault for fault in faults] == ([True] if remedy else [])
 
 
 def test_a_step_that_does_not_fit_its_lab_gets_advice(tmp_path):

@@ -22,9 +22,9 @@ CODE = "CODE"  # stands for a piece of code in a sentence, where it counts as on
 NO_LESSONS = ("00-start-here", "08-design-project", "09-midterm", "10-final", "playground")
 _MARKED_BUILDS = ("whole-raft", "whole-quorum")  # each is one task of many hours
 _LONGER_EXERCISES = {"build-raft": 90, "your-store": 45}  # minutes
-# Each of these prepares the main exercise of its part.
-_WARM_UPS = ("raft-majority", "vector-clock", "bank-property", "follower-property", "handover-property",
-             "address-property")
+_WARM_UPS = ("raft-majority", "vector-clock")  # each prepares the main exercise of its part
+_MOST_CLASSES = 2  # that may follow a part's first exercise: one per role, such as Paxos's acceptor and proposer
+_LONGEST_CLASS = 35  # minutes
 
 _MARKDOWN = MarkdownIt().enable("table")
 _END = re.compile(r"""(?:(?<=[.?!])|(?<=[.?!]["”’)*]))(?<!e\.g\.)(?<!i\.e\.)(?<! al\.)\s+""")
@@ -108,14 +108,26 @@ def lesson_faults(source: Source, number: int) -> list[str]:
 
 
 def _exercise_faults(source: Source, cells: list[SourceCell]) -> Iterator[str]:
-    exercises = [cell.exercise for cell in cells if cell.is_code("exercise")]
-    times = [minutes for cell in cells for _, minutes in cell.tasks]
-    minutes = [int(time) for name, time in zip(exercises, times) if name not in _WARM_UPS]
-    longest = _LONGER_EXERCISES.get(source.name, 25)
+    """Say how a lesson departs from one exercise, which a property and the classes of a protocol may follow."""
+    exercises = [cell for cell in cells if cell.is_code("exercise")]
+    times = [int(minutes) for cell in cells for _, minutes in cell.tasks]
     if len(times) != len(exercises):
         yield 'give each exercise a heading such as "### Exercise: count the votes (10 minutes)"'
-    elif len(minutes) != 1 or not 8 <= minutes[0] <= longest:
+        return
+    main_times: list[int] = []
+    class_times: list[int] = []
+    for cell, minutes in zip(exercises, times):
+        if cell.exercise in _WARM_UPS or cell.exercise.endswith("-property"):
+            continue
+        if main_times and re.search(r"(?m)^class ", cell.text):
+            class_times.append(minutes)
+        else:
+            main_times.append(minutes)
+    longest = _LONGER_EXERCISES.get(source.name, 25)
+    if len(main_times) != 1 or not 8 <= main_times[0] <= longest:
         yield f"set one exercise of 8 to {longest} minutes"
+    if len(class_times) > _MOST_CLASSES or max(class_times, default=0) > _LONGEST_CLASS:
+        yield f"after the first exercise, set at most {_MOST_CLASSES} classes of up to {_LONGEST_CLASS} minutes each"
 
 
 def sentence_faults(markdown: str) -> Iterator[str]:
