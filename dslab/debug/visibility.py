@@ -18,7 +18,7 @@ from pathlib import PurePath, PureWindowsPath
 
 from dslab.common.notebook_host import notebook_path
 
-from .spoilers import BUILDS, IN_SECTIONS, IN_WORKSHOPS
+from .spoilers import BUILDS, IN_OWN_SECTION, IN_SECTIONS, IN_WORKSHOPS
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 
@@ -84,9 +84,9 @@ def _why_hidden(module: str, function: str, notebooks: frozenset[str]) -> str | 
     if notebooks.intersection(BUILDS):
         return "The course's code is hidden in this notebook, because you build your own server here."
     exercises = dict(IN_SECTIONS)
-    for workshop, entries in IN_WORKSHOPS.items():
-        # An unknown notebook may be any workshop. A module `steps` has model answers, which no section teaches.
-        if workshop in notebooks or not notebooks or module.endswith(".steps"):
+    for notebook, entries in (IN_OWN_SECTION | IN_WORKSHOPS).items():
+        # An unknown notebook may be any of these. A module `steps` has model answers, which no section teaches.
+        if notebook in notebooks or not notebooks or module.endswith(".steps"):
             exercises |= entries
     for exercise, entry in exercises.items():
         if _is_listed(entry, module, outermost):
