@@ -65,7 +65,7 @@ def problems_of(assignment: Assignment, exercises: Sequence[str], ran: Ran) -> l
         notes = [ran.feedback.get(cell.id, {}) for cell in assignment.cells if cell.exercise == exercise]
         seen = {place for note in notes for place in note.get("solutions", ())}
         problems += [f'an answer to "{exercise}" calls {place} without being detected: fix this in '
-                     "dslab/grading/scoring/shipped_solutions.py"
+                     "dslab/check/exercises/solution_places.py"
                      for place in solutions_of(assignment)[exercise] if place not in seen]
         if points_of(assignment, exercise, ran):
             problems.append(f'an answer to "{exercise}" that only calls the shipped solution gets points')

@@ -12,15 +12,15 @@ import pytest
 
 from dslab import DslabError, Lab, Prediction, System, raft
 from dslab.check.exercises.own_work import BUILDS
+from dslab.check.exercises.solution_places import SOLUTIONS
 from dslab.debug import spoilers, visibility
-from dslab.grading.scoring.shipped_solutions import SOLUTIONS
 from dslab.protocols import quorum, ring
 from tests.debug import leaks
 from tests.sections import section, shipped_sources
 
 pytestmark = pytest.mark.landing
-ENTRIES = spoilers.IN_SECTIONS | {name: entry for entries in spoilers.IN_WORKSHOPS.values()
-                                  for name, entry in entries.items()}
+BY_NOTEBOOK = spoilers.IN_OWN_SECTION | spoilers.IN_WORKSHOPS
+ENTRIES = spoilers.IN_SECTIONS | {name: entry for entries in BY_NOTEBOOK.values() for name, entry in entries.items()}
 HIDDEN_LINE = inspect.getsource(raft.Server.grants).splitlines()[-3].partition("#")[0].strip()
 
 
@@ -43,7 +43,7 @@ def all_that_is_sent(lab):
 @pytest.mark.slow
 def test_each_solution_that_the_grader_knows_is_hidden_in_its_notebook():
     for source in shipped_sources():
-        assert set(spoilers.IN_WORKSHOPS.get(source.name, ())) <= set(source.exercises)
+        assert set(BY_NOTEBOOK.get(source.name, ())) <= set(source.exercises)
         places = [place for name in source.exercises if "break-it" not in name for place in SOLUTIONS.get(name, ())]
         with leaks.in_notebook(source.name):
             assert [place for place in places

@@ -11,12 +11,12 @@ import pytest
 from dslab import CheckFailed
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.notebooks import instructor_notebook
+from dslab.check.exercises.solution_places import SOLUTIONS
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of, read_notebook
 from dslab.grading.running import worker
 from dslab.grading.scoring.points import grade_notebook
 from dslab.grading.scoring.regrade import part_for
-from dslab.grading.scoring.shipped_solutions import SOLUTIONS
 from dslab.grading.self_grade import standing
 from dslab.sandbox import confinement
 from dslab.sim.case import Case

@@ -36,7 +36,7 @@ class ReadySolutionError(Exception):
 
 
 class Tripwire:
-    """Watches some places, as `grading/scoring/shipped_solutions.py` names them.
+    """Watches some places, as `solution_places.py` names them.
 
     Args:
         tell: is called with a place that an answer has reached.

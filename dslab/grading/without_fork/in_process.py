@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.check.exercises.modules import Modules
+from dslab.check.exercises.solution_places import OFFERED
 from dslab.check.exercises.stubs import NotCheckedHere
 from dslab.check.exercises.tripwire import Tripwire
 from dslab.check.grading_mode import GRADING
@@ -21,7 +22,7 @@ from dslab.grading.reading.support_files import Beside, write_beside
 from dslab.grading.running.merge import asked_names
 from dslab.grading.running.outcome import Outcome, Ran
 from dslab.grading.scoring.partial_credit import judge_without_model
-from dslab.grading.scoring.shipped_solutions import OFFERED, watched_in
+from dslab.grading.scoring.shipped_solutions import watched_in
 from dslab.grading.student_process.answer_server import Student
 from dslab.marks.assignment import Assignment, Cell
 from dslab.services.confined import TITLES
