@@ -319,8 +319,8 @@ def test_a_topology_holds_here_and_there(remote):
 
 
 @pytest.mark.landing
-def test_the_first_different_step_names_nothing_that_only_the_check_uses(remote):
-    """The skeleton's own record of the last append differs first."""
+def test_the_report_on_a_class_in_another_process_names_no_different_step(remote):
+    """Its methods cannot be swapped for the course's, so no experiment can confirm that a difference is the mistake."""
     answer = remote("""
         from dslab.protocols import raft
         class Refusing(raft.steps.Replicated):
@@ -328,8 +328,9 @@ def test_the_first_different_step_names_nothing_that_only_the_check_uses(remote)
                 super().follows(sender, term)
                 return False
     """, "Refusing")
-    with pytest.raises(AssertionError, match=r"With your answer: +n. sends Appended\(term=1, success=False"):
+    with pytest.raises(AssertionError, match='"Requests are answered" is violated') as caught:
         verify("x", answer, raft.steps.replicating, like=raft.steps.replicated, cases=[raft.cases.CALM])
+    assert "With your answer" not in str(caught.value)
 
 
 # Each gets the same message again and again, and `shows` nothing of what makes it reply otherwise in the end.

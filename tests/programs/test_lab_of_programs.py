@@ -9,6 +9,7 @@ from dslab.programs import bodies, cluster, why_not_virtual
 from dslab.sim import simulate
 from dslab.view import narrate, read, scene
 from dslab.widgets import runs
+from tests.truth.attested import changed_by_hiding, play
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(bool(why_not_virtual()), reason=str(why_not_virtual()))]
 
@@ -70,3 +71,10 @@ def test_a_client_that_gives_up_is_not_said_to_resend(servers):
     headlines = [headline for headline, _ in narrate(read(trace)).values()]
     assert trace.history[0]["result"] == "failed"
     assert not any("resends" in headline for headline in headlines)
+
+
+def test_hiding_what_a_program_logs_makes_no_sentence_false(servers):
+    run = play(servers('print("got it", file=sys.stderr, flush=True), send("lin-tso", type="ts", msg_id=1)'), *ASK,
+               until=100)
+    assert any("It logs" in reason for _, reason in narrate(read(run.trace)).values())
+    assert changed_by_hiding(run, true=["c1 sends Generate to n0: msg id 1"]) == []
