@@ -36,18 +36,20 @@ def nodes_with_own_words(system: System) -> frozenset[str]:
 
 
 def _has_users_code(cls: type) -> bool:
-    members = vars(cls)
+    members = dict(vars(cls))
     # A constant, such as `quorum` or `durable`, can break a protocol's rules as a method can.
     settings = {name for name in members if not name.startswith("_")} - _APPEARANCE
     if settings and is_own(cls.__module__):
         return True
+    if "shop" in getattr(cls, "shown_as", ()) and isinstance(members.get("decide"), staticmethod):
+        del members["decide"]  # it gets copies and only chooses a reply, so the server still follows the course's code
     visited: set[FunctionType] = set()
     return any(_is_users(member, visited) for member in members.values())
 
 
 def _is_users(member: Any, visited: set[FunctionType]) -> bool:
-    if type(member) is FunctionType and not member.__closure__:  # most members are, and each click comes here
-        return is_own(member.__module__) and function_of(member) is not None
+    if isinstance(member, (staticmethod, classmethod)):
+        return _is_users(member.__func__, visited)
     if isinstance(member, partial):
         return any(_is_users(part, visited) for part in (member.func, *member.args, *member.keywords.values()))
     function = function_of(member)

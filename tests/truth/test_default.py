@@ -1,11 +1,12 @@
 """A node that runs a user's code gets only the sentences that are true of any code."""
 
+from functools import partial
 from importlib import import_module
 from pathlib import Path
 
 import pytest
 
-from dslab import at, raft
+from dslab import at, raft, shop
 from dslab.view import read
 from dslab.view.authors import nodes_with_own_words, users_nodes
 from dslab.view.captions import node_wording
@@ -35,6 +36,11 @@ def grant(server, candidate, request):
     return False
 
 
+def with_static(function):
+    """Returns a class that one of the course's modules might make around a user's function."""
+    return type("Server", (raft.Server,), {"__module__": raft.__name__, "choose": staticmethod(function)})
+
+
 @pytest.mark.parametrize(
     ("system", "users", "with_own_words"),
     [
@@ -42,6 +48,9 @@ def grant(server, candidate, request):
         (raft.cluster(3, server=Method), SERVERS, set()),
         (raft.cluster(3, server=Constant), SERVERS, set()),
         (raft.variants.voting(grant, 3), SERVERS, set()),
+        (raft.cluster(3, server=with_static(grant)), SERVERS, set()),
+        (raft.cluster(3, server=with_static(partial(grant))), SERVERS, set()),
+        (raft.cluster(3, server=with_static(partial(shop.always_ask))), set(), set()),
         (raft.cluster(3, server=Captioned), set(), SERVERS),
     ],
 )
