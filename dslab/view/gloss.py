@@ -122,9 +122,10 @@ class Glosses:
 def glossary(reading: Reading) -> dict[str, str]:
     """{message type: the template in its docstring}, for types whose class is at hand."""
     found: dict[str, str] = {}
-    for body in records_of(reading.trace).select_messages("body"):
-        if isinstance(body, Message) and type(body).__name__ not in found:
-            found[type(body).__name__] = template_of(type(body))
+    bodies = records_of(reading.trace).select_messages("body")
+    for cls in dict.fromkeys(map(type, bodies)):
+        if issubclass(cls, Message) and cls.__name__ not in found:
+            found[cls.__name__] = template_of(cls)
     return found
 
 

@@ -29,6 +29,8 @@ from .story.draft import Draft
 from .story.general import GENERAL, MOST_CAPTIONS
 from .words import HEADLINE, REASON, Basis, Kind, Said, in_words, number_word, say, shorten
 
+Methods = list[tuple[Teller, Callable[..., Said | None]]]  # tellers, each with the method by which it is asked
+
 
 def narrate(reading: Reading) -> dict[int, Said]:
     """Tells a run.
@@ -58,15 +60,16 @@ class Narrator:
         self.reading, self.scene = reading, self.facts.scene
         self.tellers = tellers_for(self.facts)
         self.draft = Draft(self.facts, self.tellers)
-        self._with_events = overriding(self.tellers, "tell_event")
+        self._with_events = _methods(self.tellers, "tell_event")
         self._with_lulls = overriding(self.tellers, "tell_lull")
-        self._with_changes = _by_server(overriding(self.tellers, "tell_change"), reading)
-        self._with_rests = _by_server(overriding(self.tellers, "tell_rest"), reading)
+        self._with_changes = _by_server(_methods(self.tellers, "tell_change"), reading)
+        self._with_rests = _by_server(_methods(self.tellers, "tell_rest"), reading)
 
     def tell(self) -> Iterator[tuple[int, Said]]:
         behind = first_scene(self.reading, in_place=True)    # it gets each change of state once that is told
         for event in self.reading.events:
             changed = self.scene.apply(event)
+            self.facts.changed = changed_state(event)
             if ignored(event):
                 if refusal := tell_action(self.facts, event):
                     yield event.id, refusal
@@ -82,7 +85,7 @@ class Narrator:
                 said = None
             if said is not None:
                 yield event.id, self.facts.note_stopped_sender(event, said)
-            changes_state = bool(changed or (event.patch and changed_state(event)))
+            changes_state = bool(self.facts.changed)
             self.draft.follow(event, said, changes_state)
             if changes_state or event.kind == "restart":
                 behind.apply(event)
@@ -91,9 +94,7 @@ class Narrator:
                 self.facts.before[node.id], self.facts.state_before[node.id] = node.fields, node.state
 
     def _event(self, event: Event, changed: list[str]) -> Said | None:
-        told = None
-        for teller in self._with_events:
-            told = self._ask(told, event, teller, teller.tell_event)
+        told = self._ask(self._with_events, None, event)
         if event.kind not in STEPS:
             return told or self._without_topics(event)
         node = self.scene.nodes[event.node or ""]
@@ -112,21 +113,26 @@ class Narrator:
         bare = tell_bare_facts(self.facts, event, said.kind if said and said.basis is Basis.BARE else "")
         return turning(bare, "caption", bare[0], why=True, times=MOST_CAPTIONS)
 
-    def _ask(self, earlier: Said | None, event: Event, teller: Teller, method: Callable[..., Said | None],
-             *arguments: object) -> Said | None:
-        """Shows a teller the event, and returns its answer unless there is an `earlier` one."""
-        try:
-            told = method(event, *arguments)
-        except ODD_STATE as error:
-            if earlier is None:
-                self.draft.error = f"The caption of event {event.id}: {error!r}"
-            return earlier
-        if earlier or not told or teller.may_say(told, event):
-            return earlier or told
+    def _ask(self, methods: Methods, earlier: Said | None, event: Event, *details: object) -> Said | None:
+        """Shows each teller the event, and returns the first answer unless there is an `earlier` one."""
+        answer, arguments = earlier, (event, *details)
+        for teller, method in methods:
+            try:
+                told = method(*arguments)
+            except ODD_STATE as error:
+                if answer is None:
+                    self.draft.error = f"The caption of event {event.id}: {error!r}"
+                continue
+            if told and answer is None:
+                answer = told if teller.may_say(told, event) else self._retold(event, told)
+        return answer
+
+    def _retold(self, event: Event, withheld: Said) -> Said | None:
+        """A step whose sentence may not be told gets words that are true of any code."""
         if event.kind not in STEPS:
             return None
-        bare = tell_bare_facts(self.facts, event, told.kind)
-        return told.retold(bare) if isinstance(told, TurningPoint) else bare
+        bare = tell_bare_facts(self.facts, event, withheld.kind)
+        return withheld.retold(bare) if isinstance(withheld, TurningPoint) else bare
 
     def _without_topics(self, event: Event) -> Said | None:
         if event.kind in ("deliver", "timer"):
@@ -139,13 +145,11 @@ class Narrator:
 
     def _server(self, told: Said | None, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
         told_by_fields = "role" in node.fields or "log" in node.fields      # their words beat those for a message
-        if told_by_fields and not changed_state(event):
+        if told_by_fields and not self.facts.changed:
             return told
         old = self.facts.before.get(node.id, {})
-        for teller in self._with_changes[node.id]:
-            told = self._ask(told, event, teller, teller.tell_change, node, old, changed)
-        for teller in self._with_rests[node.id]:
-            told = self._ask(told, event, teller, teller.tell_rest, node, old)
+        told = self._ask(self._with_changes[node.id], told, event, node, old, changed)
+        told = self._ask(self._with_rests[node.id], told, event, node, old)
         if told or (told_by_fields and is_routine(event, node)):
             return told
         return tell_plainly(self.facts, event, node)
@@ -218,5 +222,10 @@ class Narrator:
         return turning(said.with_reason(f"The result is `{shown}`."), GENERAL, why=True)
 
 
-def _by_server(tellers: list[Teller], reading: Reading) -> dict[str, list[Teller]]:
-    return {server: [teller for teller in tellers if server in teller.nodes] for server in reading.trace.servers}
+def _methods(tellers: list[Teller], name: str) -> Methods:
+    return [(teller, getattr(teller, name)) for teller in overriding(tellers, name)]
+
+
+def _by_server(methods: Methods, reading: Reading) -> dict[str, Methods]:
+    return {server: [(teller, method) for teller, method in methods if server in teller.nodes]
+            for server in reading.trace.servers}

@@ -7,8 +7,8 @@ because it may end differently there than in the parent.
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterable, Mapping
-from typing import Any
+from collections.abc import Callable, Collection, Iterable, Mapping
+from typing import Any, TypeVar
 
 from dslab.sim import Event, MessageRecord
 
@@ -18,6 +18,7 @@ from .tallies import tallies_of
 from .words import Rank, Said
 
 LONG_LIST = 32  # items
+T = TypeVar("T")
 
 
 class Table:
@@ -74,8 +75,11 @@ def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, 
     events = _events(reading.events[first:], strings, payloads)
     events["s"] = sentences.appended(map(told.get, range(first, len(reading.events))))
     records = reading.messages[first_message:]
-    messages = _messages(reading, records, strings, payloads)
-    messages["g"] = strings.words(_glosses(reading, records, messages)) if glossed else [-1] * len(records)
+    messages = _messages(records, strings, payloads)
+    shapes = _of_each(message_classes(reading, reply_types(reading)), records, messages)
+    messages["c"] = strings.words([shape for shape, _ in shapes])
+    messages["r"] = [term for _, term in shapes]
+    messages["g"] = strings.words(_of_each(Glosses(reading).of, records, messages)) if glossed else [-1] * len(records)
     whole = {
         "first": first,
         "m0": first_message,
@@ -141,13 +145,9 @@ def _events(events: list[Event], strings: Table, payloads: Table) -> dict[str, l
     }
 
 
-def _messages(
-    reading: Reading, records: list[MessageRecord], strings: Table, payloads: Table
-) -> dict[str, list[Any]]:
-    classify = message_classes(reading, reply_types(reading))
+def _messages(records: list[MessageRecord], strings: Table, payloads: Table) -> dict[str, list[Any]]:
     fields, continued = _without_repeats(records)
     keys = [repr(value) for value in fields]
-    shapes = [classify(record) for record in records]
     truths = [record.forged for record in records]
     lied = {"z": payloads.column(truths, [repr(truth) if truth else None for truth in truths])} if any(truths) else {}
     return {
@@ -160,20 +160,18 @@ def _messages(
         "u": _or_none([record.due_us for record in records]),
         "x": _or_none([record.end_event for record in records]),
         "w": strings.words([record.fate for record in records]),
-        "c": strings.words([shape for shape, _ in shapes]),
-        "r": [term for _, term in shapes],
         "p": payloads.column(fields, keys),
     }
 
 
-def _glosses(reading: Reading, records: list[MessageRecord], packed: dict[str, list[Any]]) -> list[str]:
-    """The sentences of messages. Equal ones, such as heartbeats, are put into words once."""
-    glosses = Glosses(reading)
-    if "l" in packed:       # equal payloads may continue different lists
-        return list(map(glosses.of, records))
+def _of_each(describe: Callable[[MessageRecord], T], records: list[MessageRecord],
+             packed: dict[str, list[Any]]) -> list[T]:
+    """Describes each message. Equal ones, such as heartbeats, are described only once."""
+    if "l" in packed or "z" in packed:  # equal payloads may continue different lists, or only one may be forged
+        return list(map(describe, records))
     keys = list(zip(packed["f"], packed["o"], packed["y"], packed["p"], strict=True))
-    sentences = {key: glosses.of(record) for key, record in dict(zip(keys, records, strict=True)).items()}
-    return [sentences[key] for key in keys]
+    described = {key: describe(record) for key, record in dict(zip(keys, records, strict=True)).items()}
+    return [described[key] for key in keys]
 
 
 def _without_repeats(records: list[MessageRecord]) -> tuple[list[dict[str, Any]], list[tuple[int, str, int]]]:

@@ -377,7 +377,7 @@ def term_of(fields: Any) -> int:
     """The term (view, epoch) among a node's or message's fields, 0 if there is none."""
     if isinstance(fields, dict):
         for name in ("term", "view", "epoch"):
-            if name in fields and isinstance(value := fields[name], int) and not isinstance(value, bool):
+            if name in fields and type(value := fields[name]) is int:  # `isinstance` would accept True
                 return value
     return 0
 

@@ -11,6 +11,8 @@ from dslab.sim import Event, MessageRecord
 from .entries import has_newer_log
 from .scene import NodeScene, Scene, granted, term_of
 
+_TYPES = ("RequestVote", "Vote")  # most messages are heartbeats, which their type rules out quickly
+
 
 def is_request(record: MessageRecord | None) -> TypeGuard[MessageRecord]:
     """Return whether a message is the course's `RequestVote`. Other fields might change its meaning."""
@@ -55,17 +57,15 @@ class Votes:
         self.given: defaultdict[tuple[str, int], list[str]] = defaultdict(list)
         self.received: defaultdict[tuple[str, int], list[str]] = defaultdict(list)
         self.repliers: defaultdict[str, set[str]] = defaultdict(set)
-        self._messages = [record for record in messages if is_request(record) or is_vote(record)]
+        named_alike = [record for record in messages if record.type in _TYPES]
+        self._messages = [record for record in named_alike if is_request(record) or is_vote(record)]
         self._next_message = 0
         self._requests: defaultdict[tuple[str, str], list[Answer]] = defaultdict(list)  # by voter and candidate
 
     def follow(self, event: Event, scene: Scene, got: MessageRecord | None) -> None:
         """Take the next event of a server, and the message that it delivers."""
-        if is_request(got):
-            is_newer = has_newer_log(scene.nodes[got.target], scene.nodes[got.source])
-            self._requests[got.target, got.source].append(Answer(event.id, term_of(got.fields), is_newer))
-        elif is_vote(got):
-            self._receive(got)
+        if got and got.type in _TYPES:
+            self._receive(event, scene, got)
         while self._next_message < len(self._messages):
             sent = self._messages[self._next_message]
             if (sent.sent_event or 0) > event.id:
@@ -78,7 +78,14 @@ class Votes:
             elif is_vote(sent):
                 self._send(event, sent)
 
-    def _receive(self, vote: MessageRecord) -> None:
+    def _receive(self, event: Event, scene: Scene, got: MessageRecord) -> None:
+        if is_request(got):
+            is_newer = has_newer_log(scene.nodes[got.target], scene.nodes[got.source])
+            self._requests[got.target, got.source].append(Answer(event.id, term_of(got.fields), is_newer))
+        elif is_vote(got):
+            self._count(got)
+
+    def _count(self, vote: MessageRecord) -> None:
         self.repliers[vote.target].add(vote.source)
         if vote.fields["granted"]:
             # A faulty voter's reply may name another term than the request did, and a candidate may go by either.

@@ -25,7 +25,7 @@ from .lab import Lab
 from .methods import make_action
 from .pictures import CLUSTER
 from .predict import Prediction
-from .runs import Properties, Run, Runs
+from .runs import Properties, Run, Runs, Setup
 from .saved import Bundle, saved
 from .served import Served
 from .spec import lab_spec
@@ -53,7 +53,7 @@ class Replay(NamedTuple):
 class ObservedRun(Run):
     """A replay up to a time. It brings its own sentences, since it has no messages for a narrator to read."""
 
-    def __init__(self, replay: Replay, until_us: int, properties: Properties) -> None:
+    def __init__(self, replay: Replay, until_us: int, properties: Properties, setup: Setup) -> None:
         whole, records = replay.trace, records_of(replay.trace)
         self._replay = replay
         trace = Trace(
@@ -61,7 +61,7 @@ class ObservedRun(Run):
             events=records.first_events(self._last_event(until_us) + 1), patches=records.patches, messages=[],
         )  # fmt: skip
         trace.shown_as = replay.system.shown_as
-        super().__init__(trace, None, properties)
+        super().__init__(trace, None, properties, setup)
 
     def _last_event(self, time_us: int) -> int:
         return records_of(self._replay.trace).count_events_before(time_us + 1) - 1
@@ -114,7 +114,7 @@ class ObservedRuns(Runs):
         return super().of(branch)
 
     def _run(self, branch: Branch) -> Run:
-        return ObservedRun(self._replay, to_us(branch.until), self.properties)
+        return ObservedRun(self._replay, to_us(branch.until), self.properties, self.setup)
 
 
 class LiveLab(Lab):

@@ -23,7 +23,6 @@ from dslab.sim.records import with_own_states
 from dslab.sim.schedule import Action, to_us
 from dslab.sim.simulation import Simulation
 from dslab.view import announce, pack, read, shared_prefix, survey
-from dslab.view.authors import nodes_with_own_words
 from dslab.view.captions import Wording, node_wording, wording
 from dslab.view.dead_end import dead_end
 from dslab.view.history import Chart
@@ -108,6 +107,21 @@ class Properties:
         return [(kind, prop) for kind, group in zip(("always", "eventually", AFTER_FAULTS), groups) for prop in group]
 
 
+class Setup:
+    """What all runs of a lab have in common. It is worked out once, because each click makes a new run."""
+
+    def __init__(self, system: System, seed: int) -> None:
+        self._system, self._seed = system, seed
+
+    @cached_property
+    def quorums(self) -> dict[str, int]:
+        return quorums_of(self._system, self._seed)
+
+    @cached_property
+    def wording(self) -> Wording:
+        return node_wording(self._system)
+
+
 class Run:
     """One simulated schedule, and everything that is derived from its trace.
 
@@ -118,9 +132,10 @@ class Run:
         shared: how many of its first events another run has too.
     """
 
-    def __init__(self, trace: Trace, stopped: str | None, properties: Properties,
+    def __init__(self, trace: Trace, stopped: str | None, properties: Properties, setup: Setup,
                  error: DslabError | None = None) -> None:
         self.trace, self.stopped, self._properties, self.error = trace, stopped, properties, error
+        self._setup = setup
         self._histories: dict[str, Chart] = {}
         self.looked_at = False
         self.packed: dict[tuple[Any, ...], bytes] = {}
@@ -149,7 +164,7 @@ class Run:
 
     @cached_property
     def _narration(self) -> tuple[dict[int, Said], Draft | None]:
-        return narrate_with_story(self.reading, node_wording(self._properties.system))
+        return narrate_with_story(self.reading, self._setup.wording)
 
     @cached_property
     def says(self) -> dict[int, Said]:
@@ -185,9 +200,9 @@ class Run:
                  if v.status == VIOLATED and v.event is not None and v.violation]
         return sorted(found, key=lambda pair: pair[0])
 
-    @cached_property
+    @property
     def quorums(self) -> dict[str, int]:
-        return quorums_of(self._properties.system, self.trace.seed)
+        return self._setup.quorums
 
     @cached_property
     def declared(self) -> Wording:
@@ -303,6 +318,7 @@ class Runs:
     ) -> None:
         self.system, self.seed, self.hidden = system, seed, hide_properties
         self.properties = Properties(system, properties)
+        self.setup = Setup(system, seed)
         self._kept: dict[str, Run] = {}
         self._present: set[str] = set()  # keys of the runs that always stay
         self._printed = NewlyPrinted()
@@ -386,8 +402,8 @@ class Runs:
                 stopped = f"{unforeseen}. {stopped}"
             elif programs:  # the handler is ours, not the program's
                 stopped = re.sub(r"^(\S+) in on_.*? at ", r"\1 at ", stopped)
-            return Run(trace, stopped, self.properties, error)
-        return Run(trace, None, self.properties)
+            return Run(trace, stopped, self.properties, self.setup, error)
+        return Run(trace, None, self.properties, self.setup)
 
     def _run_programs(self, branch: Branch) -> Run:
         """As `simulate` does it, but a flood of messages ends the run long before the budget would."""
@@ -396,7 +412,7 @@ class Runs:
             trace = simulation.run(branch.until, lambda now: len(now.heap) > most).trace()
             flooded = len(simulation.heap) > most
             simulation.discard()
-        return Run(trace, FLOOD if flooded else None, self.properties)
+        return Run(trace, FLOOD if flooded else None, self.properties, self.setup)
 
     def describe(self, branch: Branch, tree: Tree) -> tuple[dict[str, Any], bytes]:
         """What the browser gets for a branch: its description, and the bytes of its own part of the trace."""
@@ -479,7 +495,7 @@ class Runs:
             if branch.parent and branch.cause:
                 stations = [station["event"] for station in run.survey["stations"]]
                 says = announce(says, run.reading, branch.id, branch.parent, first, branch.cause, stations)
-            own_words = nodes_with_own_words(self.system)
+            own_words = self.setup.wording.own_words
             options = {"quorums": run.quorums, "own_words": own_words} if packer is pack else {}
             run.packed[key] = packer(run.reading, says, first, **options)
         return run.packed[key]
@@ -527,7 +543,7 @@ class Recorded(Runs):
         return super().of(branch)
 
     def _run(self, branch: Branch) -> Run:
-        return Run(self._recorded, None, self.properties)
+        return Run(self._recorded, None, self.properties, self.setup)
 
 
 class Once(Runs):

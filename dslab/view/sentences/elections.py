@@ -33,10 +33,11 @@ class Elections(Teller):
         if event.node is None or event.node not in self.nodes:
             return None
         node = self.scene.nodes[event.node]
-        self.voting.follow(event, node)
+        got = self.facts.got(event)
+        self.voting.follow(event, node, got)
         if event.kind == "timer":
             self.expired[node.id, event.detail] = event.id
-        elif got := self.facts.got(event):
+        elif got:
             self.latest[node.id, got.source] = got
             if not self.is_course and got.type == "RequestVote" and not changed_state(event):
                 return self._votes(event, node, node.fields)
@@ -263,8 +264,8 @@ class Elections(Teller):
             return turning(told, "wins", node.id, node.era, major=True, why=True) if told else None
         if event.kind == "timer" and old.get("role") in STANDING and (choice := _highest_choice(node)):
             return turning(choice, "chooses", node.fields["leader"], why=True)
-        has_kept_term = "term" in old and node.term == term_of(old)
-        if old.get("role") in ASKING and has_kept_term and (leader := node.fields.get("leader")):
+        has_only_asked = old.get("role") in ASKING and "term" in old and node.term == term_of(old)
+        if has_only_asked and (leader := node.fields.get("leader")):
             said = say(f"{node.id} follows {leader} again",
                        "It only asked and did not increment its term, so it disrupts no one.")
             return turning(said, "returns", node.id, major=True, why=True)

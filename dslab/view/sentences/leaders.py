@@ -7,7 +7,7 @@ from dslab.sim.topology import covers
 from dslab.sim.wording import listed
 
 from ..entries import entry_term, entry_text
-from ..scene import ASKING, LEADING, STANDING, STATUS, WORLD, NodeScene, Scene, changed_state, counter_of, term_of
+from ..scene import ASKING, LEADING, STANDING, STATUS, WORLD, NodeScene, Scene, counter_of, term_of
 from ..words import Attested
 from .faults import uses_majorities
 from .teller import Facts, Teller, is_majority
@@ -39,7 +39,7 @@ class Leaders(Teller):
             ends = event.detail["source"], event.detail["target"]
             self.lossy = self.lossy | {ends} if loss else {link for link in self.lossy if not covers(ends, *link)}
             self.outdated = True
-        elif event.patch and event.node and not LEADERSHIP.isdisjoint(changed_state(event)):
+        elif event.node and not LEADERSHIP.isdisjoint(self.facts.changed):
             node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
             if "votes" in old and "configuration" not in old and node.role == old.get("role") == "follower":
                 return

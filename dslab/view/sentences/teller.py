@@ -122,6 +122,7 @@ class Facts:
     Attributes:
         scene: the state after the event that is being told.
         before, state_before: each node's `fields` and `state` before it.
+        changed: the names of all attributes that the event has changed, declared or not.
         invoked: when each operation began, us, by client and number.
         first_start: the event with which all nodes have started.
         wording: the nodes' captions, and which of the nodes are a user's.
@@ -135,6 +136,7 @@ class Facts:
         self.scene = first_scene(reading, in_place=True)
         self.before: dict[str, dict[str, Any]] = {}
         self.state_before: dict[str, dict[str, Any]] = {}
+        self.changed: list[str] = []
         self.invoked: dict[tuple[str | None, int], int] = {}
         self.first_start = max((event.id for event in reading.events if event.kind == "start"), default=-1)
         self.templates, self.plain_senders = glossary(reading), plain_senders(reading)
@@ -156,8 +158,8 @@ class Facts:
 
         A teller may use later events to omit a general rule that the run will break, but never to announce them.
         """
-        wins = [event for event in self.reading.events
-                if any(change[0] == "role" and change[1] in LEADING for change in event.patch)]
+        wins = [event for event in self.reading.events for change in event.patch
+                if change[0] == "role" and change[1] in LEADING]
         if len(wins) < 2:
             return {}
         scenes = scenes_at(self.reading, [win.id for win in wins])

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import Any, NamedTuple
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 
 from ..entries import has_newer_log
 from ..scene import STANDING, NodeScene, granted, term_of
@@ -49,10 +49,10 @@ class Voting:
         self.votes = Votes(facts.reading.messages)
         self._recorded: dict[tuple[str, int], Any] = {}  # by voter and term, the first value of `voted_for`
 
-    def follow(self, event: Event, node: NodeScene) -> None:
-        """Take the next event of a server."""
-        self.votes.follow(event, self.scene, self.facts.got(event))
-        if event.patch and node.fields.get("voted_for") is not None:
+    def follow(self, event: Event, node: NodeScene, got: MessageRecord | None) -> None:
+        """Take the next event of a server, and the message that it delivers."""
+        self.votes.follow(event, self.scene, got)
+        if self.facts.changed and node.fields.get("voted_for") is not None:
             self._recorded.setdefault((node.id, node.term), node.fields["voted_for"])
 
     # ---- voters

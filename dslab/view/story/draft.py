@@ -75,9 +75,11 @@ class Draft:
                 if answer is None:
                     self.error = f"{type(teller).__name__}.tell_turn: {error!r}"
                 continue
-            if answer is None and told is SILENT:
+            if told is None or answer is not None:
+                continue
+            if told is SILENT:
                 answer = told
-            elif answer is None and isinstance(told, TurningPoint):
+            elif isinstance(told, TurningPoint):
                 answer = told if teller.may_say(told, event) else self._retold(event, told, said)
         return answer
 

@@ -57,12 +57,17 @@ class Tallies:
         if node is None or COUNTING_WORDS.isdisjoint(node.shown_as):
             return None
         got = self._messages[event.message] if event.kind == "deliver" and event.message is not None else None
-        self._replies.follow(event, node, got)
+        changed = changed_state(event)
+        if got:
+            self._replies.note_arrival(got)
+        if "log" in changed:
+            self._replies.note_entries(event, node)
         if "election" in node.shown_as:
             self._votes.follow(event, scene, got)
         # Most events are heartbeats, which only set a timer. A reply counts even if it changes no state.
-        is_routine = event.kind in ("deliver", "timer") and node.status == "up" and not changed_state(event)
-        if is_routine and not is_vote(got) and not (got and "ballot" in got.fields):
+        is_routine = event.kind in ("deliver", "timer") and node.status == "up" and not changed
+        may_answer_proposer = got is not None and "ballot" in got.fields and "phase" in node.fields
+        if is_routine and not may_answer_proposer and not is_vote(got):
             return None
         old = self._fields.get(node.id, {})
         # The scene changes lists in place. A log is too long to copy, and no tally reads an old one.

@@ -18,14 +18,16 @@ class Replies:
         self._last_sent: dict[tuple[str, str], int] = {}  # by receiver and sender, the event of the newest message
         self._stored: dict[tuple[str, int, int], int] = {}  # by server, index and term, when it first held that entry
 
-    def follow(self, event: Event, node: NodeScene, got: MessageRecord | None) -> None:
-        """Take the next event of a server, and the message that it delivers."""
-        if got:
-            link = got.target, got.source
-            self._last_sent[link] = max(self._last_sent.get(link, 0), got.sent_event or 0)
-            for name in SUBJECTS:
-                if name in got.fields:
-                    self._by_subject[node.id, name, str(got.fields[name])].append(got)
+    def note_arrival(self, got: MessageRecord) -> None:
+        """Take the next message that a server receives."""
+        link = got.target, got.source
+        self._last_sent[link] = max(self._last_sent.get(link, 0), got.sent_event or 0)
+        for name in SUBJECTS:
+            if name in got.fields:
+                self._by_subject[got.target, name, str(got.fields[name])].append(got)
+
+    def note_entries(self, event: Event, node: NodeScene) -> None:
+        """Take the next event that changes a server's log."""
         untouched = first_change(event) if "log" in node.fields else None
         if untouched is not None:
             for index in range(node.base + untouched + 1, node.last_index + 1):
