@@ -18,10 +18,11 @@ from dslab.check.exercises import (
     searched,
     threads,
 )
+from dslab.check.exercises.borrowing import judge_unless_borrowed
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.exercises.outcome import CheckOutcome
 from dslab.check.exercises.repeats import repeatable
-from dslab.check.grading_mode import failed_run_file, is_grading
+from dslab.check.grading_mode import failed_run_file, is_grading, is_in_grader
 from dslab.sim import DslabError
 from dslab.widgets.notebook.shell import notebook_shell, request_of_person, show_after_cell
 from dslab.widgets.progress.show import follow_answer, refuse_failed_answer, show_outcome
@@ -41,10 +42,13 @@ def reporting(check: Callable[Arguments, CheckOutcome]) -> Callable[Arguments, N
         name = str(arguments[0] if arguments else options.get("name"))
         reloaded = refuse_failed_answer(name)
         present: Any = [reloaded.get(id(value), value) for value in arguments]
+        answer = present[1] if len(present) > 1 else options.get("answer", options.get("store"))
+        run_check = partial(check, *present, **options)
+        is_in_notebook = notebook_shell() is not None and not is_in_grader()
         try:
-            outcome = check(*present, **options)
+            outcome = judge_unless_borrowed(name, answer, run_check) if is_in_notebook else run_check()
         except CheckFailed as failed:
-            open_failure(failed, name, present[1] if len(present) > 1 else options.get("answer", options.get("store")))
+            open_failure(failed, name, answer)
             raise
         show_outcome(name, outcome)
 
