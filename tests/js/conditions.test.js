@@ -25,6 +25,12 @@ test("run until finds the next event at which a condition becomes true", () => {
   assert.equal(trace.kind(findUntil(trace, branch, -1, readCondition('kind == "crash"', spec))), "crash");
 });
 
+test("a student's own attribute is found with or without self", () => {
+  const state = { role: "leader", "self.role": "boss", "self.count": 2 };
+  for (const text of ['n1.role == "leader"', 'n1.self.role == "boss"', "n1.count == 2", "any(self.count == 2)"]) assert.ok(made(state, text), text);
+  assert.throws(() => made(state, "n1.self. == 2"), ConditionError);
+});
+
 test("did holds at an action's instant and had from then on, if the action passes their where", () => {
   const crash = run.events.findIndex((event) => event.kind === "crash"), node = trace.node(crash);
   const actions = [{ at: trace.time(crash) / 1000, do: "crash", node }];

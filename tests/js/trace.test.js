@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assembleTrace, decodeChunk, knotFraction, messageKnots, wholeGroups } from "../../dslab/widgets/static/shared/trace.js";
+import { assembleTrace, decodeChunk, knotFraction, listedNames, messageKnots, wholeGroups } from "../../dslab/widgets/static/shared/trace.js";
 import { Run, busyRun, electionRun, modelState, partitionRun } from "./fixture.js";
 
 function traceOf(run) {
@@ -177,4 +177,10 @@ test("a seek among 50,000 events folds at most one keyframe's worth", () => {
     return performance.now() - started;
   }).sort((a, b) => a - b);
   assert.ok(times[30] < 16, `median seek ${times[30].toFixed(2)} ms`);
+});
+
+test("a lab lists a student's own attributes, and none that an observer has derived", () => {
+  const state = { role: "leader", mistakes: {}, "self.marked": true };
+  assert.deepEqual(listedNames({ state, isObserved: true }), ["self.marked"]);
+  assert.deepEqual(listedNames({ state: { role: "leader" }, isObserved: false }), ["role"]);
 });

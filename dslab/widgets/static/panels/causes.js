@@ -67,7 +67,8 @@ export function effectWords(trace, i) {
     const said = change && words(node, change[1]);
     if (said) return said;
   }
-  const [first] = trace.statePatch(i).filter((change) => change.length === 2 && change[0][0] !== "@" && change[1] !== null);
+  const isListed = (name) => (trace.spec.observed?.includes(node) ? name.startsWith("self.") : name[0] !== "@");
+  const [first] = trace.statePatch(i).filter((change) => change.length === 2 && isListed(change[0]) && change[1] !== null);
   return first ? `${node}’s ${fieldName(first[0], trace.spec)} becomes ${fieldText(first[1])}` : eventWords(trace, i);
 }
 

@@ -2,6 +2,7 @@
 import { countUpTo } from "../shared/causality.js";
 import { clockText, countText, durationText, h, menuOf, plainText, setAttrs, valueText } from "../shared/format.js";
 import { downloadBlob } from "../shared/host.js";
+import { listedNames } from "../shared/trace.js";
 import { clusterName, nodeView, ownMessageName } from "../stage/glyphs.js";
 /** @import { Context } from "../shared/context.js" */
 
@@ -17,7 +18,10 @@ export function typeWords(type) {
 export const messageWords = (trace, k) => ownMessageName(trace, k) ?? typeWords(trace.messages.type(k));
 
 /** A field's name as words. In a run with leases, the field `ticket` holds the fencing token. */
-export const fieldName = (name, spec) => (name === "ticket" && spec?.words?.lease ? "token" : name.replace(/_/g, " "));
+export function fieldName(name, spec) {
+  if (name.startsWith("self.")) return name;
+  return name === "ticket" && spec?.words?.lease ? "token" : name.replace(/_/g, " ");
+}
 
 const EVENT_WORDS = {
   start: (node) => `${node} starts`,
@@ -296,13 +300,14 @@ export function frameTables({ store, spec }, frame, withDraft) {
 function nodeTable(views, spec, withDraft) {
   const nodes = views.map(([node]) => node);
   const inFirstColumns = (node, name) => (name === "role" || name === "term") && name in node.fields;
-  const present = (name) => nodes.some((node) => !inFirstColumns(node, name) && tableValue(node.state[name]) !== "");
-  const fields = [...new Set(nodes.flatMap((node) => Object.keys(node.state)))].filter(present);
+  const cell = (node, name) => (node.isObserved && !listedNames(node).includes(name) ? "" : tableValue(node.state[name]));
+  const present = (name) => nodes.some((node) => !inFirstColumns(node, name) && cell(node, name) !== "");
+  const fields = [...new Set(nodes.flatMap(listedNames))].filter(present);
   const eras = new Set(views.filter(([, view]) => view.term !== null).map(([, view]) => view.era));
   const hasEras = eras.size || nodes.some((node) => node.kind === "server" && !node.plain);
   const eraColumn = (text) => (hasEras ? [text] : []);
   const rows = new Map(views.map(([node, view]) => [node.id, [node.id, withDraft({ id: node.id, name: view.line }).name,
-    ...eraColumn(valueText(view.term ?? "")), ...fields.map((name) => tableValue(node.state[name]))]]));
+    ...eraColumn(valueText(view.term ?? "")), ...fields.map((name) => cell(node, name))]]));
   const names = ["Node", "State", ...eraColumn([...eras].join(", ") || "term"), ...fields.map((name) => fieldName(name, spec))];
   return { names, rows };
 }

@@ -2,6 +2,7 @@
 import { intending } from "../shared/foresight.js";
 import { clockText, countText, durationText, h, lineName, markup, s } from "../shared/format.js";
 import { commandsHint, freeClient, fromClient, operationText, operationsAt } from "../shared/operations.js";
+import { listedNames } from "../shared/trace.js";
 import { nodeView, ownMessageName } from "../stage/glyphs.js";
 import { eventWords, fieldName, messageWords } from "./events.js";
 import { causeChain, effectChain, effectWords, fieldHistory, fieldText, isMap, itemText, messageDiff, sparkPath } from "./causes.js";
@@ -212,7 +213,7 @@ export function createNodePopover(ctx) {
   }
 
   function stateTable(node) {
-    const names = Object.keys(node.state).filter((name) => name !== "role" || !(name in node.fields));
+    const names = listedNames(node).filter((name) => name !== "role" || !(name in node.fields));
     return h(doc, "table", { class: `ds-state ${node.status === "crashed" ? "is-stale" : ""}`, "aria-label": `State of ${node.id}` }, h(doc, "tbody", {},
       names.map((name) => stateRow(node, name)),
       operationsAt(store.trace, frame.event).filter(({ client }) => client === node.id).slice(-LISTED_REQUESTS)

@@ -139,6 +139,16 @@ export function readCondition(text, spec) {
     return (env) => items.map((item) => item(env));
   }
 
+  /** Reads the rest of a name such as `self.count`, under which a trace records an attribute of a student's class. */
+  function wholeName(first) {
+    if (first !== "self" || !is(".")) return first;
+    next();
+    const { name } = peek();
+    if (name === undefined) fail("the name of an attribute");
+    next();
+    return `self.${name}`;
+  }
+
   function named(token, scoped) {
     const { name } = token;
     if (nodes.includes(name)) {
@@ -147,9 +157,13 @@ export function readCondition(text, spec) {
       const field = peek().name;
       if (field === undefined) fail("the name of a field");
       next();
-      return (env) => fieldOf(env.frame.nodes.get(name), field);
+      const attribute = wholeName(field);
+      return (env) => fieldOf(env.frame.nodes.get(name), attribute);
     }
-    if (scoped) return (env) => fieldOf(env.node, name);
+    if (scoped) {
+      const attribute = wholeName(name);
+      return (env) => fieldOf(env.node, attribute);
+    }
     if (name === "time" || name === "kind") {
       everyEvent = true;
       return name === "time" ? (env) => env.trace.time(env.event) / 1000 : (env) => env.trace.kind(env.event);
@@ -267,7 +281,8 @@ function tokensOf(source) {
 function fieldOf(node, field) {
   if (field === "status") return node?.status;
   if (field === "id") return node?.id;
-  return !node || node.status === "crashed" ? undefined : partOf(node.state, field);
+  if (!node || node.status === "crashed") return undefined;
+  return partOf(node.state, Object.hasOwn(node.state, field) ? field : `self.${field}`);
 }
 
 function partOf(value, key) {

@@ -284,6 +284,9 @@ function groupMessages(column) {
 /** Whether a node's values are only names with values. So are those that a program shows. */
 export const isPlain = (spec, id) => spec.shown_as?.[id].every((word) => word === "program") ?? false;
 
+/** The attributes that a lab lists for a node. What an observer has derived is there only for the pictures. */
+export const listedNames = (node) => Object.keys(node.state).filter((name) => !node.isObserved || name.startsWith("self."));
+
 /** The values that a node shows, without a program's logged lines, which have a tab. */
 export const valueNames = (node) => Object.keys(node.state).filter((name) => name !== "logged" || !(name in node.fields));
 
@@ -294,6 +297,7 @@ function initialState(spec) {
       nodes.set(id, {
         id, kind, status: "up", statusSince: 0, fields: {}, timers: {}, skew: null, diskLost: false, changed: [],
         before: {}, treason: null, state: {}, plain: isPlain(spec, id), hasOwnWords: spec.own_words?.includes(id) ?? false,
+        isObserved: spec.observed?.includes(id) ?? false,
       });
     }
   }
