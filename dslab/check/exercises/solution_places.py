@@ -34,6 +34,8 @@ _IN_PROTOCOLS: dict[str, tuple[str, ...]] = {
     "write-a-stub": _protocol("rpc.protocol", "on_call on_wake_timeout on_reply", "ReadyStub"),
     "bound-the-clock": _protocol("ntp.theory", "on_reply interval", "Bounding"),
     "ring-pass": _protocol("ring.protocol", "Server.pass_on"),
+    "ring-property": _in("dslab.lessons.own_code.ring_property", "has_two_leaders"),
+    "ring-server": _protocol("ring.protocol", "on_election win on_elected", "Server"),
     "paxos-value": _protocol("paxos.protocol", "Proposer.pick"),
     "raft-vote": (_in(_METHODS, "grant_vote") + _in(_OWN_RAFT, "ready_vote")
                   + _protocol("raft.protocol", "grants on_request_vote", "Server")),
