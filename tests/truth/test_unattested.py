@@ -2,7 +2,7 @@
 
 import pytest
 
-from dslab import at, balancing, ben_or, flooding, generals, shop, swim
+from dslab import at, balancing, ben_or, flooding, generals, local_reads, shop, swim
 from dslab.protocols.balancing import theory
 from dslab.view import read
 from dslab.view.captions import node_wording
@@ -41,6 +41,7 @@ def test_a_hidden_attribute_of_a_shop_only_drops_its_clause(monkeypatch):
 FORWARDS = [r"b1 forwards request \d+ to s2", "The balancing policy chose this server, but s2 is down"]
 PINGS = ["A new period begins", r"n\d pings n\d"]
 WAVES = [r"n\d receives Wave from n\d", r"n\d passes the wave on to n\d"]
+READS = [r"Now values (includes|is) x=\d", r"c2 asks n3 to run x", r"n\d receives ClientRequest from c\d"]
 ROUNDS = [
     r"n\d moves to round \d( with [01])?",
     r"A server proposed [01], so n\d adopts that value",
@@ -53,6 +54,7 @@ CASES = {
     "health checks": (balancing.website.cluster(), [at(250, "crash", node="s2")], 2000, FORWARDS),
     "pings": (swim.cluster(), [at(50, "crash", node="n2"), at(0, "cut", source="n1", target="n3")], 1500, PINGS),
     "trees": (flooding.cluster(), [at(5, "crash", node="n2")], 500, WAVES),
+    "local reads": (local_reads.cluster(), local_reads.cases.OTHER_CLIENT.schedule, 400, READS),
     "rounds of Ben-Or": (ben_or.cluster(3), [], 300, ROUNDS),
     "rounds of generals": (generals.cluster(), [], 1000, ["Its timer has expired", "It has no record of any order"]),
 }

@@ -35,9 +35,8 @@ class LocalReads(SoleTeller):
                     "It does not apply any of them in this step.",
                 )
             return tell_plainly(self.facts, event, node, values=False)
-        return say(
-            f"{node.id} applies the log up to command {node.state['applied']}", replica_holds(node.state.get("values"))
-        )
+        reason = replica_holds(node.state["values"]) if "values" in node.state else ""
+        return say(f"{node.id} applies the log up to command {node.state['applied']}", reason)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind == "invoke":
@@ -45,6 +44,8 @@ class LocalReads(SoleTeller):
         elif event.kind == "complete" and said:
             return self._completes(event, said[0])
         if event.kind != "deliver" or event.node not in self.nodes:
+            return None
+        if "applied" not in self.scene.nodes[event.node].state:
             return None
         me, got, changed = event.node, self.reading.messages[event.message or 0], changed_state(event)
         self.first_applied_us.setdefault(self._applied(me), event.time_us)

@@ -23,7 +23,7 @@ class LogTeller(Teller):
         self.knows_indexes = True
 
     def tell_event(self, event: Event) -> Said | None:
-        if event.patch and event.node in self.nodes and not {"log", "commit_index"}.isdisjoint(changed_state(event)):
+        if event.node in self.nodes and not {"log", "commit_index"}.isdisjoint(self.facts.changed):
             node = self.scene.nodes[event.node]
             if self._compacts_without_index(event, node):
                 self.knows_indexes = False
