@@ -53,6 +53,9 @@ _IN_PROTOCOLS: dict[str, tuple[str, ...]] = {
     "commit-or-abort": _protocol("transfer.protocol", "on_start on_wait_timeout inquire on_prepare on_decision",
                                  "Patient"),
     "commit-wait": _protocol("spanner.protocol", "choose_timestamp on_decided on_wait_timeout", "Server"),
+    "failover-property": _in("dslab.lessons.own_code.failover_property", "lost_order"),
+    "failover-server": (_protocol("failover.synchronous", "on_client_request on_stored", "WaitingPrimary")
+                        + _protocol("failover.synchronous", "AcknowledgingBackup.on_copy")),
     "refuse-late-writes": _protocol("leases.theory", "Fenced.accepts"),
     "finish-the-job": _protocol("mapreduce.protocol", "on_idle on_done on_missing", "Scheduler"),
     "check-token": _in("dslab.services.tokens.checks", "verify"),

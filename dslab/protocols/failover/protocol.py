@@ -38,6 +38,11 @@ class Heartbeat:
     tint = "{orders.-1}"
 
 
+def in_short(orders: list[object]) -> str:
+    """Returns the orders as one word, such as "ab(tea)"."""
+    return "".join(name if len(name) == 1 else f"({name})" for name in map(str, orders))
+
+
 class Server(Node):
     """Stores and confirms orders while it believes that it is the primary."""
 
@@ -59,7 +64,7 @@ class Server(Node):
     @property
     def has(self) -> str:
         """The orders, short enough to stand beside the server in a lab."""
-        return "".join(name if len(name) == 1 else f"({name})" for name in map(str, self.orders))
+        return in_short(self.orders)
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
         if self.role != "primary":
