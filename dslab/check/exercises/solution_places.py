@@ -37,6 +37,9 @@ _IN_PROTOCOLS: dict[str, tuple[str, ...]] = {
     "ring-property": _in("dslab.lessons.own_code.ring_property", "has_two_leaders"),
     "ring-server": _protocol("ring.protocol", "on_election win on_elected", "Server"),
     "paxos-value": _protocol("paxos.protocol", "Proposer.pick"),
+    "paxos-property": _in("dslab.lessons.own_code.paxos_property", "_has_two_chosen"),
+    "paxos-acceptor": _protocol("paxos.protocol", "on_prepare on_accept", "Acceptor"),
+    "paxos-proposer": _protocol("paxos.protocol", "on_propose_timeout on_promise on_accepted", "Proposer"),
     "raft-vote": (_in(_METHODS, "grant_vote") + _in(_OWN_RAFT, "ready_vote")
                   + _protocol("raft.protocol", "grants on_request_vote", "Server")),
     "raft-commit": (_in(_METHODS, "new_commit_index") + _in(_OWN_RAFT, "ready_commit")
@@ -92,7 +95,6 @@ _IN_PROTOCOLS: dict[str, tuple[str, ...]] = {
     "phi-timeout": _protocol("phi_accrual.protocol", "timeout crossing"),
     "ask-helpers": _protocol("swim.protocol", "on_ping_timeout on_ping_request on_ack", "Server"),
     "follow-the-majority": _protocol("generals.protocol", "General.majority"),
-    "paxos-acceptor": _protocol("paxos.protocol", "on_prepare on_accept", "Acceptor"),
     "fill-the-gap": _protocol("multi_paxos.protocol", "lead begun", "Server"),
     "quorum-write": _protocol("quorum.protocol", "new_version keep is_stored", "Replica"),
     "quorum-repair": _protocol("quorum.abd", "Server.found"),
