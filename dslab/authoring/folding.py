@@ -27,11 +27,15 @@ def fold_mistake(cell: SourceCell) -> str | None:
             f'the cell "{cell.name}" cannot be folded: remove `fold`, which applies only to code with a tag such as '
             '"play"'
         )
-    if cell.text.lstrip().startswith("%%"):
-        return f'the cell "{cell.name}" cannot be folded, because its %% line must come first: remove `fold`'
+    if cell.keys["fold"] is True and _has_magic(cell.text):
+        return f'the cell "{cell.name}" is no lab, so `fold` needs a label: write fold="Program: A web shop"'
     if not fold_label(cell):
         return f'the cell "{cell.name}" has no label in `fold`: write fold=true, or fold="Chart: Two stores"'
     return None
+
+
+def _has_magic(code: str) -> bool:
+    return code.lstrip().startswith("%%")
 
 
 def with_heading(label: str, code: str) -> str:
@@ -39,5 +43,7 @@ def with_heading(label: str, code: str) -> str:
 
     `HEADING` in labextensions/dslab/originals.js and `FOLD_HEADING` in grading/reading/regions.py know its form.
     """
+    if _has_magic(code):  # IPython recognises a cell magic only in the first line, so Jupyter shows that line instead
+        return code
     stop = "" if label.endswith((".", "?", "!")) else "."
     return f"# {label}{stop} Run this cell with Shift+Enter.\n{code}"

@@ -65,7 +65,8 @@ def text_around(cells, index):
 def references_to_code(cells, index):
     """Return the phrases that send the reader to a cell's code, and its names and strings that the text quotes."""
     text, words = text_around(cells, index), set()
-    for node in ast.walk(ast.parse(cells[index].text)):
+    code = "" if cells[index].text.startswith("%%") else cells[index].text  # a magic's program is saved, not run
+    for node in ast.walk(ast.parse(code)):
         words |= {getattr(node, field) for field in ("id", "attr", "arg", "name") if hasattr(node, field)}
         if isinstance(node, ast.Constant):
             words.add(f'"{node.value}"')
@@ -110,6 +111,13 @@ def test_the_first_line_says_what_the_cell_is_and_how_to_start_it(fold, heading)
     assert cell.source == f"# {heading} Run this cell with Shift+Enter.\n{CODE}"
     assert cell.metadata.jupyter.source_hidden
     assert file_of("lab", cell.source) == file_of("lab", CODE), "an older notebook keeps its recording"
+
+
+def test_a_folded_magic_stays_in_the_first_line():
+    source = source_with('tags=["explain"] fold="Program: A shop"', "# %%take_away shop shop/shop.py\npass")
+    cell = student_notebook(source).cells[1]
+    assert cell.source == "%%take_away shop shop/shop.py\npass"
+    assert cell.metadata.jupyter.source_hidden and cell.metadata.dslab.fold == "Program: A shop"
 
 
 @pytest.mark.parametrize("keys", ['tags=["play"]', 'tags=["play"] fold=false'])

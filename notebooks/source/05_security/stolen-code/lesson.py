@@ -511,7 +511,7 @@ print("Nobody attacks |", sites.ann.text)
 # because the course needs a newer Authlib. Start `oidc-provider-mock` there, and leave our command unchanged. That
 # provider accepts any secret and any user.
 
-# %% name="code-take-away" tags=["explain", "skip-writes-files"]
+# %% name="code-take-away" tags=["explain", "skip-writes-files"] fold="Program: A web application with your login"
 # %%take_away protect-the-code login/login.py
 """A web application that logs in at one OpenID Connect provider. It needs flask, requests, authlib and joserfc.
 
