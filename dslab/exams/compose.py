@@ -53,22 +53,22 @@ class Plan(NamedTuple):
 # These are for the full course, and `plan_for` fits them to another. A change here changes what every seed draws.
 PLANS = {
     "midterm": Plan("Midterm exam", 90, {
-        1: (4, ["availability", "framing", "retries", "lost_updates", "logical_clocks", "rpc", "clock_offsets"]),
+        1: (5, ["availability", "framing", "retries", "lost_updates", "logical_clocks", "rpc", "clock_offsets"]),
         2: (5, ["elections", "paxos_values", "raft_votes", "raft_commits", "liars"]),
-        3: (5, ["histories", "quorums", "version_vectors", "placement", "two_phase_commit", "commit_wait"]),
+        3: (4, ["histories", "quorums", "version_vectors", "placement", "two_phase_commit"]),
     }),
     "final": Plan("Final exam", 150, {
         1: (3, ["availability", "retries", "logical_clocks", "crashed_senders", "rpc", "clock_offsets"]),
         2: (3, ["paxos_values", "raft_votes", "raft_commits", "liars"]),
-        3: (3, ["histories", "quorums", "version_vectors", "placement", "two_phase_commit", "commit_wait"]),
+        3: (3, ["histories", "quorums", "version_vectors", "placement", "two_phase_commit"]),
         4: (5, ["detectors", "leases", "partitions", "balancers", "retry_storms", "repeated_work"]),
         5: (4, ["certificates", "recordings", "tokens", "oauth"]),
         6: (2, ["sessions", "watches", "ensembles"]),
         7: (2, ["partition_keys", "offsets", "acknowledgements"]),
     }, one_of=["liars", "placement", "version_vectors"]),
 }
-# These join a plan if the course requires their parts. Each has one template, so only one of the exams draws it.
-FURTHER_TOPICS = {"vector_clocks": "midterm", "timestamp_order": "midterm",
+# These join a plan if the course requires their parts. Most have one template, so only one of the exams draws each.
+FURTHER_TOPICS = {"vector_clocks": "midterm", "timestamp_order": "midterm", "commit_wait": "midterm",
                   "hold_back": "final", "deferred_replies": "final", "snapshots": "final"}
 
 

@@ -102,7 +102,7 @@ def test_a_check_judges_what_is_on_the_screen(student: Student, run_notebook):
     student.cell("start-echo-exercise", ECHO)
     expect(student.run("start-echo-check")).to_contain_text("Right.")
     expect(student.cell("start-echo-exercise")).not_to_contain_text("SyntaxError")
-    expect(student.cell("start-progress")).to_contain_text("1 of 37 exercises correct")
+    expect(student.cell("start-progress")).to_contain_text("1 of 44 exercises correct")
 
 
 def test_a_check_does_not_judge_deleted_code(student: Student, run_notebook):

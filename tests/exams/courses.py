@@ -7,7 +7,7 @@ from dslab.authoring.folders import notebook_name, notebook_place
 from dslab.common.contents import Contents, Notebook, Part
 from tests.sections import shipped_parts
 
-ELECTIVE = ("1.8", "2.6", "2.7", "4.7")  # in the default course
+ELECTIVE = ("1.8", "2.6", "2.7", "3.6", "4.7")  # in the default course
 course = cache(read_course)
 shipped = cache(shipped_parts)
 

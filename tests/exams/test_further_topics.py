@@ -30,7 +30,14 @@ def test_the_algorithms_course_draws_them_and_no_topic_is_rare(kind):
         assert not plan.one_of or set(plan.one_of) & set(drawn)
         times.update(drawn)
     assert min(times[topic] for topic in plan.topics) >= 20
-    assert all(times[topic] >= 60 if exam == kind else not times[topic] for topic, exam in FURTHER_TOPICS.items())
+    for topic, exam in FURTHER_TOPICS.items():
+        assert times[topic] >= 60 if exam == kind and topic in syllabus.topics else not times[topic], topic
+
+
+def test_a_course_that_requires_spanner_asks_about_it_in_the_midterm():
+    syllabus = Syllabus(contents_of([], set(ELECTIVE) - {"3.6"}))
+    draws = [draw_for_course("midterm", Random(seed), syllabus) for seed in range(200)]
+    assert sum("commit_wait" in drawn for drawn in draws) >= 60
 
 
 def test_a_course_without_a_midterm_has_all_in_its_final():

@@ -41,7 +41,7 @@ def test_each_section_draws_from_twice_as_many_templates(kind):
         assert all(len(templates_of(name)) >= 2 and topic_of(name).part.startswith(f"{section}.") for name in names)
 
 
-@pytest.mark.parametrize(("kind", "questions"), [("midterm", [4, 5, 5]), ("final", [3, 3, 3, 5, 4, 2, 2])])
+@pytest.mark.parametrize(("kind", "questions"), [("midterm", [5, 5, 4]), ("final", [3, 3, 3, 5, 4, 2, 2])])
 def test_every_sitting_has_the_stated_size_and_mix_and_no_topic_is_rare(kind, questions):
     sittings = [draw_topics(kind, Random(seed)) for seed in range(200)]
     for names in sittings:

@@ -141,7 +141,7 @@ def test_the_build_names_each_overloaded_week(notebooks, capsys):
 def test_the_course_on_algorithms_makes_room_for_its_four_parts(notebooks):
     schedule = Schedule(read_course(notebooks, notebooks / "source" / "courses" / "algorithms.toml"))
     required = {part.number for part in schedule.required}
-    assert {"1.8", "2.6", "2.7", "4.7"} <= required and len(required) == 36 and len(schedule.weeks) == 14
+    assert {"1.8", "2.6", "2.7", "4.7"} <= required and len(required) == 35 and len(schedule.weeks) == 14
     decks = [len(required.intersection(week.parts)) for week in schedule.weeks]
     assert decks.pop(1) == 4 and max(decks) == 3  # as the page on teaching says
     assert ("5.4" in required) == ("5.5" in required)  # the login of 5.4 alone is unsafe
