@@ -60,8 +60,12 @@ def sample_files(section: Path = SECTION) -> dict[str, bytes]:
 
 
 def _assignment(source: Source, question: dict[str, str]) -> Source:
-    """Return the section's first exercises, also if the course omits them, and then the written question."""
-    exercises = [exercise for exercise in source.exercises if source.tagged("mutant", exercise)][:_EXERCISES]
+    """Return one exercise from each of the first parts, even if the course omits them, and the written question."""
+    exercises: list[str] = []
+    for part in source.parts:
+        with_mutants = [cell.exercise for cell in part if cell.is_code("mutant")]
+        exercises += with_mutants[:1]  # the later exercises of a part take longer to grade and to read
+    exercises = exercises[:_EXERCISES]
     if not exercises:
         raise BuildError(source.path, 1, "the sample needs an exercise with a mutant here: run `demo` in a fresh clone")
     cells = []
