@@ -1,6 +1,6 @@
-"""Finds the answers that fail only because they were written for another edition of the course.
+"""Finds the exercises that lose points only because the hand-in is from another edition of the course.
 
-Names of dslab may change between editions. The student could not know that, so the mark waits for the lecturer.
+An edition may rename something or add an exercise. The student could not know that, so the mark waits for the lecturer.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import re
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.cell_names import defined_names, import_statements
 from dslab.grading.reading.hand_in_file import HandIn
-from dslab.grading.running.merge import asked_names, is_among
+from dslab.grading.running.merge import asked_names, claims_to, is_among
 from dslab.marks.assignment import Assignment, Cell
 
 _GONE = re.compile(
@@ -32,6 +32,22 @@ def is_from_other_edition(assignment: Assignment, hand_in: HandIn) -> bool:
         if role in ("setup", "check") and not is_among(cell, set(assignment.given)):
             return True
     return False
+
+
+def exercises_never_given(assignment: Assignment, hand_in: HandIn) -> list[Cell]:
+    """Return the answer cells of the marked exercises that a hand-in has lacked ever since it was given out.
+
+    A notebook's metadata lists the checks that it came with, which tells a new exercise from one that the student has
+    deleted. Some editors drop that list, and then any other sign of another edition is taken as evidence.
+    """
+    marked = [answer for answer in assignment.answers if not answer.elective]
+    absent = [answer for answer in marked if not claims_to(answer, hand_in.cells)[0]]
+    about = hand_in.metadata.get("dslab")
+    given_checks = about.get("checks") if isinstance(about, dict) else None
+    if not isinstance(given_checks, list):
+        return absent if is_from_other_edition(assignment, hand_in) else []
+    given_exercises = {check.exercise for check in assignment.checks if check.id in given_checks}
+    return [answer for answer in absent if answer.exercise not in given_exercises]
 
 
 def changed_name(error: str, hand_in: HandIn) -> str:
