@@ -2,13 +2,16 @@
 # ## Leader election: the highest number wins
 #
 # Three servers hold the same data. To keep their copies identical, one of them, the *leader*, decides the order of all
-# changes. If the leader crashes, the others have to choose a new one.
+# changes. If the leader crashes, the others have to choose a new one. In this part, you will state what an election
+# must never do, and then write a whole election yourself.
 
 # %% name="election-setup"
 import random
 
-from dslab import Lab, Prediction, show_without
+from dslab import Lab, Prediction, show_without, yours_or
+from dslab.lessons.own_code import ring as own_ring
 from dslab.protocols import highest_id, ring
+from dslab.protocols.ring import Elected, Election
 
 # %% [markdown] name="election-play-task" tags=["play"]
 # Suppose every server has a different number, and the one with the highest number should become leader. Below, n1 has
@@ -168,10 +171,175 @@ dslab.verify("ring-pass", pass_on, dslab.ring.steps.passing, like=dslab.ring.ste
              cases=[*dslab.ring.steps.OTHER_RINGS,
                     dslab.ring.steps.ALL_START._replace(name="six", nodes=6, seed=377)], minutes=8)
 
+# %% [markdown] name="election-searching" tags=["explain"]
+# ### How a check finds a mistake
+#
+# A *property* is a statement that must be true of every run of a protocol. The check above simulated several runs and
+# tested properties after every event. Other checks also draw delays and faults at random, from a seed that lets them
+# repeat any failing run exactly. This method is called *deterministic simulation testing*. *Model checking* goes
+# further and tries every possible order of events in a small system, often described in a language such as TLA+.
+#
+# Both searches are bounded. They can miss a mistake that needs more servers, more faults or a longer run than they try,
+# and they never notice one that no property describes. Only a proof, like the one in the notes, covers every run.
+
+# %% [markdown] name="ring-property-statement" tags=["exercise"]
+# ### Exercise: never two leaders (5 minutes)
+#
+# Write the safety property as a function. Return a sentence that says what is wrong if two servers were leader at the
+# same time, at any point in the run. Otherwise, return `None`.
+#
+# - `changes` lists the servers' roles as they were reported, oldest first, such as `[("n2", "candidate"), ("n2",
+#   "leader")]`. A role is `"follower"`, `"candidate"`, `"leader"` or `"crashed"`.
+#
+# Every server begins as a follower and keeps a role until its next entry, which may report the same role again.
+
+# %% name="ring-property-exercise" tags=["exercise"] points=2 learned="A safety property must hold at every moment, not only at the end."
+def one_leader(changes):
+    """There are never two leaders at the same time."""
+    ### BEGIN SOLUTION
+    leaders = set()
+    for server, role in changes:
+        if role == "leader":
+            leaders.add(server)
+        else:
+            leaders.discard(server)
+        if len(leaders) > 1:
+            return f"{sorted(leaders)} are leaders at the same time"
+    return None
+    ### END SOLUTION
+
+# %% [markdown] name="ring-property-hints" tags=["hints"]
+# 1. n1 becomes leader, n2 becomes leader, and n1 becomes a follower. Is that allowed? What if the last two entries are
+#    swapped?
+# 2. Go through the entries in order, and keep track of which servers are leader right now. Test after every entry.
+
+# %% name="ring-property-mutant-ever" tags=["mutant"] property="Is n1 still leader"
+def one_leader(changes):
+    """Counts every server that has ever been leader."""
+    if len({server for server, role in changes if role == "leader"}) > 1:
+        return "two leaders"
+
+# %% name="ring-property-mutant-at-the-end" tags=["mutant"] property="undo a violation"
+def one_leader(changes):
+    """Looks only at the final roles."""
+    if list(dict(changes).values()).count("leader") > 1:
+        return "two leaders"
+
+# %% name="ring-property-check" tags=["check"] points=2 title="The property tells right runs from faulty ones"
+from dslab.lessons.own_code import ring as dslab_ring
+
+dslab_ring.PROPERTY.judge(one_leader, minutes=5)
+
+# %% [markdown] name="ring-server-statement" tags=["exercise"]
+# ### Exercise: the whole election (20 minutes)
+#
+# Write a server that runs the ring election, so that in the end every server knows the leader. It is given:
+#
+# - `self.id`, its name, and `self.number`, a positive integer that no other server has.
+# - `self.successor`, the only server to which it may send, as in `self.send(self.successor, Election(7))`.
+# - `self.is_starter`, which is `True` if it starts the election. At least one server does, and the others send nothing
+#   until a message arrives.
+# - `self.set_leader(name)`, which every server must call once it knows the leader, including the leader itself.
+#
+# Numbers travel in `Election(number)` messages, by the rule of `pass_on`. A server never passes on a lower number.
+# Once it has sent any number, it does not send its own until it knows the leader.
+#
+# A server wins when its own number comes back, and then sends the announcement `Elected(number, leader)` with its own
+# number and name. The others learn the leader only from this message, and pass it on unchanged. Neither a number nor an
+# announcement goes any further once it is back at its owner.
+#
+# The checks use rings of two to eight servers. Messages may be slow and overtake each other, but none is lost or
+# duplicated, and no server crashes. Don't use timers. Other unnecessary messages cost no points, unless a server sends
+# more than 50 messages, which counts as an election that never ends.
+
+# %% name="ring-server-exercise" tags=["exercise"] points=6 learned="Only the winner can tell that the election is over, so it has to inform the others."
+class RingServer(own_ring.Member):
+    """One server of the ring election."""
+
+    def on_start(self):
+        """Set up your own attributes, and start the election if this server is a starter."""
+        ### BEGIN SOLUTION
+        self.marked = False
+        if self.is_starter:
+            self.send_number(self.number)
+        ### END SOLUTION
+
+    def on_election(self, sender, m):
+        """The number `m.number` has arrived."""
+        ### BEGIN SOLUTION
+        if m.number == self.number:
+            self.set_leader(self.id)
+            announcement = Elected(self.number, self.id)
+            self.send(self.successor, announcement)
+        elif m.number > self.number:
+            self.send_number(m.number)
+        elif not self.marked:
+            self.send_number(self.number)
+
+    def send_number(self, number):
+        self.marked = True
+        self.send(self.successor, Election(number))
+        ### END SOLUTION
+
+    def on_elected(self, sender, m):
+        """The announcement that `m.leader` has won has arrived."""
+        ### BEGIN SOLUTION
+        if m.leader != self.id:
+            self.set_leader(m.leader)
+            self.send(self.successor, m)
+        ### END SOLUTION
+
+# %% [markdown] name="ring-server-hints" tags=["hints"]
+# 1. Draw a ring with the numbers 2, 5 and 3, in which only 2 starts. Follow the messages until none is left. At which
+#    message does each server learn the leader, and which server must send nothing?
+# 2. A server has to remember one thing: whether it has sent a number yet. An arriving number is its own, higher or
+#    lower, and you have already solved two of these cases. An announcement names either this server or another one.
+
+# %% name="ring-server-mutant-passes-all" tags=["mutant"] property="although its own number is" catalogue="C2"
+class RingServer(own_ring.Member):
+    """Passes on every number."""
+
+    def on_start(self):
+        if self.is_starter:
+            self.send(self.successor, Election(self.number))
+
+    def on_election(self, sender, m):
+        self.send(self.successor, m)
+
+# %% name="ring-server-mutant-tells-nobody" tags=["mutant"] property="The election ends"
+class RingServer(own_ring.Member):
+    """Wins, but does not announce it."""
+
+    def on_start(self):
+        if self.is_starter:
+            self.send(self.successor, Election(self.number))
+
+    def on_election(self, sender, m):
+        if m.number == self.number:
+            self.set_leader(self.id)
+        else:
+            self.send(self.successor, Election(max(m.number, self.number)))
+
+# %% name="ring-server-check" tags=["check"] points=4 title="The election ends, and every server knows the leader"
+import dslab
+from dslab.lessons.own_code import ring as dslab_ring
+
+dslab.verify("ring-server", RingServer, dslab_ring.checked, cases=dslab_ring.CASES, seeds=(1, 2, 3, 4, 5, 6),
+             faults=("slow", "pause"), minutes=20)
+
+# %% name="ring-server-hidden" tags=["hidden"] points=2 title="The same holds in rings you have not seen"
+import dslab
+from dslab.lessons.own_code import ring as dslab_ring
+
+dslab_rings = [dslab.Case("unseen", "A larger ring holds an election.", [], 6000, nodes=dslab_size, seed=dslab_seed)
+               for dslab_size in (7, 8) for dslab_seed in (211, 212, 213)]
+dslab.verify("ring-server", RingServer, dslab_ring.checked, cases=dslab_rings, seeds=(214, 215, 216, 217),
+             faults=("slow", "pause"), minutes=20)
+
 # %% [markdown] name="election-own-ring-task" tags=["play"]
 # ### Your own ring
 #
-# These five servers run your function. This time n2 has the highest number, so it should become the leader.
+# These five servers run your class, and all of them start. n2 has the highest number, so it should become the leader.
 #
 # 1. Press play and see which server becomes the leader.
 # 2. Press *Start over*. Click the message from n2 to n3, choose *Delay…*, and press *Apply*. Does one slow message
@@ -179,7 +347,7 @@ dslab.verify("ring-pass", pass_on, dslab.ring.steps.passing, like=dslab.ring.ste
 # 3. Press *Start over*. Click any server, choose *Crash*, and watch the election again.
 
 # %% name="election-own-ring" tags=["play"] done=["end then not had('crash')", "did('delay' where source == 'n2' and target == 'n3') then end", "did('crash') then end"] fold=true targets=["*Play*", "*Start over*; n2>n3", "*Start over*"]
-Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), start=5, title="Your own ring")
+Lab(own_ring.system(RingServer, yours_or("one_leader", None)), start=5, title="Your own ring")
 
 # %% [markdown] name="election-explain-liveness" tags=["explain"]
 # The slow message that caused split brain earlier only postpones the result here: n2 is still the only leader.
@@ -207,7 +375,8 @@ Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), start=5, title="Your 
 # *Leader election* is the task of choosing one server that all accept. In the Chang–Roberts algorithm, a server always
 # passes on higher numbers. It replaces a lower number with its own, unless it has already sent one. The server whose
 # number comes back becomes leader. If all numbers are distinct, only the highest can win, however slow the messages are
-# (safety). It does win if some server starts the election, no server crashes and no message is lost (liveness).
+# (safety). It does win if some server starts the election, no server crashes and no message is lost (liveness). Its
+# announcement then informs the others.
 
 # %% [markdown] name="election-notes" tags=["notes"]
 # ### Notes: why the ring elects exactly one leader
@@ -289,7 +458,7 @@ Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), start=5, title="Your 
 #   which case it has been all the way round.
 #
 # **Departures.** We include the announcement in the algorithm and count its messages. Our code also runs R1 when a
-# client sends a request to a server that knows of no leader.
+# client sends a request to a server that knows of no leader, and its `Elected` also carries the leader's identifier.
 
 # %% [markdown] name="election-problem-count" tags=["problem"]
 # **Problem 1 (4 marks).** Five servers have identifiers 3, 5, 1, 4, 2, listed in the direction that messages travel.
@@ -656,4 +825,8 @@ Problem(
 #   Processes" (1979). This is your ring, in three pages.
 # - van Steen and Tanenbaum, "Distributed Systems", 4th edition, §5.4. It covers a different ring algorithm, as well as
 #   the bully algorithm, which relies on a timer.
+# - ["Simulation and Testing"](https://apple.github.io/foundationdb/testing.html), in FoundationDB's documentation,
+#   describes deterministic simulation testing of a real database.
+# - The [TLA+ examples](https://github.com/tlaplus/Examples/tree/master/specifications/chang_roberts) include this
+#   election with a safety and a liveness property. In that version, the lowest number among the starters wins.
 # - After part 2.4, you can write Raft's election in the [build-raft](workshops/build-raft.ipynb) workshop.
