@@ -72,7 +72,7 @@ def _promise_says(t: Truth, value: str | None) -> bool:
 PAXOS: dict[str, Callable[..., bool]] = {
     r"proposes its own value|no value was reported|No promise reported": lambda t, me: not _reports(t, me),
     r"It has enough promises and": _has_majority_of_promises,
-    r"An acceptor reported (.*), which may": lambda t, me, value: _has_reported(t, me, None, value),
+    r"(\w+) reported ([^/]*), which may": _has_reported,
     r"(\w+) reported ([^/]*) with the highest ballot": _is_highest,
     r"adopt (.*), since (\w+)'s report has the highest": lambda t, me, value, who: _is_highest(t, me, who, value),
     r"proposes (.*), although (\w+) reported (.*?)(?: /|$)": lambda t, me, own, who, value: (

@@ -275,9 +275,9 @@ def _(t, value):
     return value in values and value != proposal(t)["value"]
 
 
-@claim(r"An acceptor reported (\w+), which may already have been chosen")
-def _(t, value):
-    return any(is_highest(own_reports(t), who, value) for who in own_reports(t))
+@claim(r"(\w+) reported (\w+), which may already have been chosen")
+def _(t, who, value):
+    return is_highest(own_reports(t), who, value) and proposal(t)["value"] == value
 
 
 @claim(

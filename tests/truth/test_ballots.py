@@ -179,7 +179,7 @@ def test_every_attested_sentence_is_true():
 
 def test_nodes_with_their_own_names_are_explained_like_the_courses():
     run = asked(proposer=OwnProposer, acceptor=OwnAcceptor)
-    assert "p2 proposes v under ballot 1.p2 / An acceptor reported v, which may already have been" in words(run)
+    assert re.search(r"p2 proposes v under ballot 1.p2 / a\d reported v, which may already have been", words(run))
     assert "p1 learns that v is chosen / v was accepted by" in words(run)
     assert [text for text, basis in told(run) if basis is Basis.BARE] == []
 

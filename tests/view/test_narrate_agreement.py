@@ -68,6 +68,4 @@ def test_a_proposer_says_whose_value_it_takes_over() -> None:
     ]
     trace = simulate(paxos.cluster(3, clients=2, latency=10, disk=0), seed=1, schedule=schedule, until=300)
     told = dict(narrate(read(trace)).values())
-    assert told["n2 proposes `v` under ballot 2.n2"] == (
-        "An acceptor reported `v`, which may already have been chosen."
-    )
+    assert told["n2 proposes `v` under ballot 2.n2"] == "n2 reported `v`, which may already have been chosen."

@@ -344,7 +344,7 @@ class Ballots(Acceptors):
         if held.basis:
             reported = held.reports[held.basis].value
             if reported == value:
-                return f"An acceptor reported `{brief(value)}`, which may already have been chosen."
+                return f"{held.basis} reported `{brief(value)}`, which may already have been chosen."
             return f"It does so although {held.basis} reported `{brief(reported)}` with the highest ballot."
         if not held.reports:
             return "It has no promise for this ballot."
