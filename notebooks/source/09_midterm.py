@@ -359,17 +359,16 @@ practice("midterm", seed=1)
 #
 # </details>
 
-# %% [markdown] name="midterm-own-workshops" tags=["reflect"] needs_any=["workshops/paxos-in-depth", "workshops/chord-and-kademlia", "workshops/repair", "workshops/chain"]
+# %% [markdown] name="midterm-own-workshops" tags=["reflect"] needs_any=["workshops/build-raft", "workshops/chord-and-kademlia", "workshops/repair", "workshops/chain"]
 # ### If you have done the workshops
 #
 # You do not need these answers for the exam.
 
-# %% [markdown] name="midterm-own-14" tags=["reflect"] needs=["workshops/paxos-in-depth", "workshops/build-raft"]
+# %% [markdown] name="midterm-own-14" tags=["reflect"] needs=["paxos", "workshops/build-raft"]
 # **22.** A server can crash and restart at any time. What must a Paxos acceptor save to disk before replying, and what
 # must a Raft server save before voting?
 #
-# The [Paxos in depth](workshops/paxos-in-depth.ipynb) and [Raft, step by step](workshops/build-raft.ipynb) workshops
-# explain this.
+# [Part 2.2](02-consensus.ipynb#paxos) and the [Raft, step by step](workshops/build-raft.ipynb) workshop explain this.
 #
 # <details><summary>Answer</summary>
 #

@@ -30,6 +30,7 @@ MAKES_A_LAB = re.compile(r"\bLab\(")
 # The workshop `networks` makes two labs with its own function `crash`.
 SHOWS_A_RUN = re.compile(r"\b(?:Lab|show_finding|show_counterexample)\(|^crash\(", re.MULTILINE)
 SHOWN_ANSWER = re.compile(r'show_finding\(.*yours_or\("(\w+)"')  # without this answer, the cell shows no lab
+OWN_CLASS = re.compile(r'yours_or\("([A-Z]\w+)", None\)')  # without this answer, the lab runs the course's class
 ASKS = re.compile(r"\bpredict\s*=")
 SHOWS = re.compile(r"^(?:\w+\.)?(show_\w+)\(", re.MULTILINE)
 NOT_SHOWN = {"check", "hidden", "mutant"}
@@ -105,7 +106,7 @@ def with_what_they_need(wanted: list[SourceCell], cells: list[SourceCell]) -> li
     missing: set[str] = set()
     for cell in reversed(cells if wanted else []):
         defined, needed = names_in(cell.text)
-        needed |= set(SHOWN_ANSWER.findall(cell.text))
+        needed |= {*SHOWN_ANSWER.findall(cell.text), *OWN_CLASS.findall(cell.text)}
         if cell in wanted or defined & missing:
             kept.insert(0, cell)
             missing = missing - defined | needed

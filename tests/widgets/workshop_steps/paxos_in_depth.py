@@ -3,16 +3,11 @@
 from tests.widgets.attempts import BY_HAND, PLAY, Step
 
 TWO_CRASH = "start crash n1, start crash n2"
-FORGETS = "=MyAcceptor => =type('Forgetful',(MyAcceptor,),{'durable':{}})"
 OUT_OF_ORDER = "= multi_paxos.Server => = OutOfOrder"
 LEAVES_HOLES = "= multi_paxos.Server => = LeavesHoles"
 
 CASES = {
     "paxos-commonest-broken": [Step(PLAY, misses=["start crash a3"])],
-    "acceptor-own": [
-        Step(PLAY, misses=[FORGETS, "120 crash a2"]),
-        Step(FORGETS, misses=[f"{FORGETS}, 200 crash a3"]),
-    ],
     "paxos-break-it-lab": [Step(PLAY, misses=["25 crash p1"]), BY_HAND],
     "multi-paxos-calm": [Step(PLAY, misses=["90 crash n2, 90 crash n3"])],
     "multi-paxos-break": [Step(OUT_OF_ORDER, misses=[LEAVES_HOLES]), Step(LEAVES_HOLES, misses=[OUT_OF_ORDER])],
@@ -28,7 +23,6 @@ CASES = {
 
 GESTURES = {
     "paxos-commonest-broken": ["play"],
-    "acceptor-own": ["play", f"edit {FORGETS}; play"],
     "paxos-break-it-lab": ["play", BY_HAND],
     "multi-paxos-calm": ["play"],
     "multi-paxos-break": [f"edit {OUT_OF_ORDER}; play", f"edit {LEAVES_HOLES}; play"],
