@@ -3,10 +3,12 @@
 import pytest
 
 from dslab import ClientReply, System, at, failover
+from dslab.lessons.own_code import failover_server
 from dslab.protocols.failover import synchronous, theory
-from dslab.protocols.failover.cases import CONFIRMED, ORDERS, SPLIT_BRAIN
+from dslab.protocols.failover.cases import CONFIRMED, COPIED, ORDERS, SPLIT_BRAIN
 from dslab.protocols.failover.protocol import Backup, Heartbeat, Primary
-from tests.truth.attested import Claims, changed_by_hiding, check_tellers, got, play, received, sent
+from tests.lessons.own_code.failover_answers import RIGHT, WRONG, server
+from tests.truth.attested import Claims, changed_by_hiding, check_tellers, false_claims, got, play, received, sent
 from tests.truth.course_of_run import (
     OBSTACLE,
     STOPPED,
@@ -32,7 +34,7 @@ def order(truth):
 
 def ordered(truth, reply):
     requests = sent_so_far(truth, "ClientRequest", reply.target)
-    return next(m.fields["command"] for m in requests if m.fields["number"] == reply.fields["number"])
+    return next((m.fields["command"] for m in requests if m.fields["number"] == reply.fields["number"]), "unknown")
 
 
 def acknowledged(truth, until):
@@ -40,7 +42,8 @@ def acknowledged(truth, until):
 
 
 def takeover(truth):
-    return [event for event in events_so_far(truth, "timer", "n2") if event.detail == "silence"][-1]
+    steps = [event for event in truth.trace.events[: truth.event.id + 1] if event.kind in ("timer", "deliver")]
+    return next(event for event in steps if ["role", "primary"] in event.patch)
 
 
 def heard_since_timer_was_set(truth):
@@ -57,9 +60,14 @@ def both_lead(truth):
 
 
 FIXED = {
-    r"n2 (?:times out and )?takes over as the primary": lambda truth: (
-        truth.event.kind == "timer" and before(truth, "role") != now(truth, "role") == "primary"
+    r"n2 (times out and )?takes over as the primary": lambda truth, by_timer: (
+        (truth.event.kind == "timer" or not by_timer) and before(truth, "role") != now(truth, "role") == "primary"
     ),
+    r"n\d (acknowledges|does not acknowledge) a copy": lambda truth, verb: (
+        got(truth).type == "Copy" and bool(sent(truth, "Stored")) == (verb == "acknowledges")
+    ),
+    "(?:It|But it) is a primary": lambda truth: now(truth, "role") == "primary",
+    "It already has these orders": lambda truth: set(got(truth).fields["orders"]) <= set(before(truth, "orders")),
     "No heartbeat arrived in time": lambda truth: not heard_since_timer_was_set(truth),
     "But a heartbeat has arrived since it set its timer": heard_since_timer_was_set,
     "It cannot tell if the other server crashed": lambda truth: not heard_since_timer_was_set(truth),
@@ -95,10 +103,26 @@ for pattern, check in FIXED.items():
     claims.of(pattern)(check)
 
 
-@claims.of(r"n2 learns of (?:order (\w)|(\d) orders)")
+@claims.of(r"n2 (?:learns of|stores) (?:order (\w)|(\d) orders)")
 def learns(truth, name, count):
     new = set(now(truth, "orders")) - set(before(truth, "orders"))
     return new <= set(got(truth).fields["orders"]) and (new == {name} if name else len(new) == int(count))
+
+
+@claims.of(r"It has had no heartbeat for (\d+) ms")
+def is_silent_for(truth, ms):
+    last_us = max((m.end_us for m in received(truth, "n2", "Heartbeat")), default=0)
+    return round((truth.event.time_us - last_us) / 1000) == int(ms)
+
+
+@claims.of(rf"It sends (\w+) to n1(?:, but ({OBSTACLE}))?")
+def sends(truth, kind, obstacle):
+    return any(m.target == "n1" for m in sent(truth, kind)) and (not obstacle or is_so(truth, obstacle))
+
+
+@claims.of(r"n1 confirms (\d) orders")
+def confirms_several(truth, count):
+    return len({ordered(truth, m) for m in sent(truth, "ClientReply")}) == int(count)
 
 
 @claims.of(r"The orders arrived with a heartbeat from (\w+)")
@@ -146,7 +170,7 @@ def is_out_of_reach(truth, obstacle):
 def is_confirmed(truth, client, name, ms):
     asked = events_so_far(truth, "invoke", client)[-1]
     is_timed = round((truth.event.time_us - asked.time_us) / 1000) == int(ms)
-    return is_timed and (asked.detail["command"], truth.event.detail["result"]) == (name, "confirmed")
+    return is_timed and (asked.detail["command"], truth.event.kind) == (name, "complete")
 
 
 @claims.of(r"(\w+) answers (\w+), while (\w+) answers (\w+)")
@@ -230,6 +254,7 @@ def shop_with(backup, primary=Listening):
 
 CRASH = [*ORDERS, at(CONFIRMED, "crash", node="n1")]
 CUT = [*ORDERS, at(400, "cut", source="n1", target="n2"), at(450, "request", command="x", to="n2")]
+LOST_STORED = [at(0, "drop_next", source="n2", target="n1", type="Stored")]
 BACKUP_DOWN = [*ORDERS, at(400, "crash", node="n2"), at(800, "restart", node="n2"), at(1050, "timeout", node="n2")]
 
 
@@ -240,8 +265,19 @@ def test_every_attested_sentence_is_true():
     ]
     for primary in (synchronous.WaitingPrimary, NeverReplies, Unmoved, RepliesLater, Impatient):
         runs.append(play(shop_with(synchronous.AcknowledgingBackup, primary), *ORDERS, until=800))
+    for edits in ([], WRONG["acknowledges after the takeover"][1:]):
+        runs.append(play(failover_server.system(server(*edits)), *LOST_STORED, *SPLIT_BRAIN, until=3600))
     check_tellers(TELLERS, runs, claims)
     assert false_of_the_courses_nodes(runs, claims) == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("design", [*RIGHT, *WRONG])
+def test_what_is_said_of_a_students_own_servers_is_true(design):
+    system = failover_server.system(server(*(RIGHT[design] if design in RIGHT else WRONG[design][1:])))
+    pause = [*ORDERS, at(COPIED, "pause", node="n1"), at(2800, "resume", node="n1")]
+    for faults in (pause, [*LOST_STORED, *CRASH], CUT):
+        assert false_claims(play(system, *faults, until=3200), claims) == []
 
 
 PAUSE = [at(350, "pause", node="n1"), at(700, "resume", node="n1")]

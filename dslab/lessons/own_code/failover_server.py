@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from random import Random
 from typing import Any
 
@@ -101,18 +101,18 @@ def _random_case(seed: int) -> Case:
     random = Random(f"failover/{seed}")
     names = random.sample(["tea", "jam", "ink", "oil", "rye", "fig"], 4)
     actions = [_order(random.randrange(900), name, random.choice(["c1", "c2"])) for name in names]
-    for kind in random.choices(["Copy", "Stored"], k=random.randint(1, 3)):
-        ms = random.randrange(700)
-        actions.append(random.choice([_lose(ms, kind), _delay(ms, kind, random.randrange(50, 900))]))
+    for source, target, slowest in (("n1", "n2", 200), ("n2", "n1", 500)):
+        link = at(0, "link", source=source, target=target, latency=[15, slowest], loss=0.2, fifo=False)
+        actions += [link, link | {"at": 1_500, "latency": list(LATENCY), "loss": 0}]
     ms = random.randrange(1_000)
     pause = [at(ms, "pause", node="n1"), at(ms + random.randrange(50, 900), "resume", node="n1")]
     partition = [at(ms, "partition", groups=[["n2"]]), at(ms + random.randrange(50, 900), "heal")]
-    actions += random.choice([[], [at(ms, "crash", node="n1")], [at(ms, "crash", node="n2")], pause, partition])
+    actions += random.choice([[], [at(ms, "crash", node="n1")], pause, partition])
     return _case(f"seed-{seed}", "", *actions, seed=seed)
 
 
-def cases(seeds: Iterable[int]) -> list[Case]:
-    """Return the prepared runs, and then a random one for each seed."""
+def cases(seed: int = 0) -> list[Case]:
+    """Return the prepared runs, and then random ones that depend on the seed."""
     a, b = _order(110, "a"), _order(130, "b", "c2")
     later = _order(700, "b", "c2")
     crash = at(140, "crash", node="n1")
@@ -130,5 +130,5 @@ def cases(seeds: Iterable[int]) -> list[Case]:
         _case("late-stored", "An old acknowledgement arrives just after the copy of b is lost.", a, *late_stored),
         _case("pause", "n1 pauses for so long that n2 must suspect it.", a, *pause),
         _case("backup-crashes", "n2 crashes for good.", at(50, "crash", node="n2"), a, _order(6_000, "b", "c2")),
-        *map(_random_case, seeds),
+        *map(_random_case, range(seed, seed + 15)),
     ]

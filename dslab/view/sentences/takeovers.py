@@ -5,11 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
+from dslab.sim.observer import OBSERVED
 
 from ..scene import NodeScene, changed_state
 from ..words import Attested, Kind, Said, attest, in_words, say, shorten
 from .pings import no_suspicion, suspicion
-from .teller import Facts, SoleTeller, turning
+from .teller import STEPS, Facts, SoleTeller, turning
 
 
 class Takeovers(SoleTeller):
@@ -25,17 +26,23 @@ class Takeovers(SoleTeller):
         self._rival_clients: dict[str, str] = {}  # whom each server answered last while both were primaries
         self._heard_in: dict[str, int] = {}  # the event in which each server got its last heartbeat
         self._took_over_in = 0  # an event
+        self._is_observed = any(OBSERVED in self.reading.trace.shown_as[node] for node in nodes)
+
+    def _is_takeover(self, event: Event) -> bool:
+        if self._is_observed:  # a student names the timers freely
+            return event.kind in STEPS and "role" in changed_state(event)
+        return event.kind == "timer" and event.detail == "silence"
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
-        if event.kind == "timer" and event.detail == "silence":
-            return self._takeover(event, node, f"{node.id} takes over as the primary")
-        if event.message is None:
-            return self._confirms(event, node, None)
-        m = self.reading.messages[event.message]
-        if m.type == "Heartbeat":
+        m = self.facts.got(event)
+        if m and m.type == "Heartbeat":
             self._heard_in[node.id] = event.id
+        if self._is_takeover(event):
+            return self._takeover(event, node, f"{node.id} takes over as the primary")
+        if m is None:
+            return self._confirms(event, node, None)
         if m.source in self.scene.clients:
-            return self._order(event, node, m.source, m.fields.get("command"))
+            return self._order(event, node, m)
         if m.type == "Stored":
             self._acknowledged += [order for order in _orders(m.fields) if order not in self._acknowledged]
             due = [order for _, order in _waiting(node.state).values() if order in _orders(m.fields)]
@@ -47,37 +54,47 @@ class Takeovers(SoleTeller):
         return self._replication(event, node, m)
 
     def _replication(self, event: Event, node: NodeScene, m: MessageRecord) -> Said | None:
+        is_acknowledged = bool(self.facts.sent_by(event, "Stored"))
+        if m.type == "Copy" and node.leads and is_acknowledged:
+            said = attest(f"{node.id} acknowledges a copy", "But it is a primary.")
+            return turning(said, "acknowledges as primary", why=True)
         if m.type == "Copy" and node.leads:
             said = say(f"{node.id} ignores a copy from {m.source}",
                        "It has taken over, so it no longer acknowledges copies.")
+            if self.facts.is_users(node.id):
+                said = attest(f"{node.id} does not acknowledge a copy", "It is a primary.")
             return turning(said, "ignores copy", why=True)
         old = _orders(self.facts.before.get(node.id, {}))
         new = [order for order in _orders(node.fields) if order not in old]
-        if not new and m.type == "Copy" and self.facts.sent_by(event, "Stored"):
-            return say(f"{node.id} acknowledges a copy", "It already has these orders." if old else "")
+        if not new and m.type == "Copy" and is_acknowledged:
+            has_all = old and all(order in old for order in _orders(m.fields))
+            return attest(f"{node.id} acknowledges a copy", "It already has these orders." if has_all else "")
         if not new or any(order not in _orders(m.fields) for order in new):
             return None
         what = _named(new[0]) if len(new) == 1 else f"{len(new)} orders"
         if m.type == "Heartbeat":
             said = attest(f"{node.id} learns of {what}", f"The orders arrived with a heartbeat from {m.source}.")
         else:
-            said = say(f"{node.id} stores {what}", self.facts.sends(event, node.id) or "")
+            said = attest(f"{node.id} stores {what}", self.facts.sends(event, node.id) or "")
         return turning(said, "copies orders", new, times=5)
 
     def _takeover(self, event: Event, node: NodeScene, headline: str) -> Said:
         reason = "No heartbeat arrived in time. It cannot tell if the other server crashed."
         if self.facts.hurried(event):
             reason = "Its timer was forced to expire early."
+        elif self._is_observed:
+            silence_ms = (event.time_us - self.reading.events[self._heard_in.get(node.id, 0)].time_us) / 1000
+            reason = f"It has had no heartbeat for {silence_ms:.0f} ms."
         elif event.cause is not None and self._heard_in.get(node.id, 0) > event.cause:
             reason = "But a heartbeat has arrived since it set its timer."
         is_shown = "role" in changed_state(event) and node.role == "primary"
         return attest(headline, reason) if is_shown else say(headline, reason)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if said and event.node in self.nodes and event.detail == "silence":
+        if said and event.node in self.nodes and self._is_takeover(event):
             self._misread_pause = self.scene.nodes[self.nodes[0]].status == "paused"
             self._took_over_in = event.id
-            headline = f"{event.node} times out and takes over as the primary"
+            headline = f"{event.node} times out and takes over as the primary" if event.kind == "timer" else said[0]
             said = self._takeover(event, self.scene.nodes[str(event.node)], headline)
             return turning(said, "takes over", major=True, why=True)
         if event.kind == "invoke":
@@ -89,14 +106,15 @@ class Takeovers(SoleTeller):
             return self._return_from_pause(event, first.id, backup.id)
         if event.kind == "restart" and event.node == backup.id:
             self._outlasted_crash |= {(client, number) for client, (number, _) in _waiting(first.state).items()}
-        if event.kind == "deliver" and event.node in self.nodes:
+        if event.kind == "deliver" and event.node in self.nodes and not self._is_observed:  # there, clients try both
             receiver, other = (first, backup) if event.node == first.id else (backup, first)
             return self._division(event, receiver, other)
         if event.kind != "complete" or event.cause is None:
             return None
         if "waiting" in first.state and self.facts.sender(self.reading.events[event.cause]) == first.id:
             return self._confirmation(event, first.id, backup.id)
-        return self._prompt_confirmation(event) if event.detail["result"] == "confirmed" else None
+        is_confirmed = self._is_observed or event.detail["result"] == "confirmed"
+        return self._prompt_confirmation(event) if is_confirmed else None
 
     def _return_from_pause(self, event: Event, primary: str, backup: str) -> Said | None:
         """Tells that a replaced primary resumes, unless its successor may have told it."""
@@ -124,6 +142,8 @@ class Takeovers(SoleTeller):
         reason = f"{primary} waited until {backup} had a copy."
         if not was_copied:
             reason = f"{primary} stopped waiting before {backup}'s acknowledgement arrived."
+        elif order not in _orders(self.scene.nodes[backup].fields):
+            reason = ""
         elif request in self._outlasted_crash:
             reason += f" Meanwhile, {backup} was down."
         said = attest(f"{event.node}'s {_named(order)} is confirmed after {ms:.0f} ms", reason)
@@ -136,7 +156,7 @@ class Takeovers(SoleTeller):
                                 key=lambda node: (node.role != "primary", node.status != "up"))
         if primary.role != "primary":
             return None
-        if primary.status == "up" and _waiting(primary.state):
+        if primary.status == "up" and _waiting(primary.state) and not self._is_observed:
             why = self.scene.silence(primary.id, other.id)
             if why or other.leads:
                 return f"{primary.id} is waiting for an acknowledgement, but {why or 'it has been replaced'}."
@@ -164,7 +184,9 @@ class Takeovers(SoleTeller):
         if not (orders := list(ended.values())):
             return self._gives_up(node)
         what = _named(orders[0]) if len(orders) == 1 else f"{len(orders)} orders"
-        if early := [order for order in orders if order not in self._acknowledged]:
+        if node.id != self.nodes[0]:  # a backup that has taken over has nobody to wait for
+            reason = ""
+        elif early := [order for order in orders if order not in self._acknowledged]:
             reason = f"But no acknowledgement of {_named(early[0])} has arrived."
         elif backup and all(order in _orders(self.scene.nodes[backup].fields) for order in orders):
             reason = f"It now knows that {backup} has a copy."
@@ -183,8 +205,9 @@ class Takeovers(SoleTeller):
                 return turning(said, "drops order", order, why=True)
         return None
 
-    def _order(self, event: Event, node: NodeScene, client: str, order: Any) -> Said:
-        replies = [m.fields["ok"] for m in self.facts.sent_by(event, "ClientReply") if m.target == client]
+    def _order(self, event: Event, node: NodeScene, request: MessageRecord) -> Said:
+        client, number, order = request.source, request.fields.get("number"), request.fields.get("command")
+        replies = [m.fields["ok"] for m in self.facts.sent_by(event, "ClientReply") if _answered(m) == (client, number)]
         if not replies:
             waits = client in _waiting(node.state) and self.facts.sent_by(event, "Copy")
             said = attest(f"{node.id} does not confirm {_named(order)} yet",

@@ -5,11 +5,13 @@
 # moved the work to a spare server. When that server proved even slower, the program moved the work back. Meanwhile,
 # GitHub [was down](https://github.blog/2012-09-14-github-availability-this-week/).
 #
-# In this part you will write the function that decides when a spare server takes over.
+# In this part you will choose when a spare server takes over, and then write both servers yourself.
 
 # %% name="dead-setup"
-from dslab import Lab, Prediction, show_detector, show_without
+from dslab import ClientReply, Lab, Prediction, show_detector, show_without, yours_or
 from dslab.lessons.detectors.comparison import compare_timeouts
+from dslab.lessons.own_code import failover_server
+from dslab.lessons.own_code.failover import Copy, Heartbeat, Replica, Stored
 from dslab.protocols import failover
 
 # %% [markdown] name="dead-pseudocode-task" tags=["explain"]
@@ -200,24 +202,226 @@ compare_timeouts(choose_timeout)
 #
 # </details>
 
+# %% [markdown] name="failover-property-statement" tags=["exercise"]
+# ### Exercise: say what a failover must preserve (10 minutes)
+#
+# A pause can outlast any timeout, so we can't demand that there is only ever one primary. Write this property instead:
+# **a backup that takes over has every order that the old primary ever confirms.**
+#
+# `history` lists what the servers have done so far, oldest first. Its entries have three forms:
+#
+# - `("n1", "confirms", "a")`: the old primary confirms order `a`. It may do so again, and even after the takeover.
+# - `("n2", "takes over", ["a", "b"])`: the backup takes over, and has these orders at that moment. This happens at most
+#   once.
+# - `("n2", "confirms", "c")`: the new primary confirms an order.
+#
+# Return a sentence that says what is wrong if the history violates the property, and otherwise `None`.
+
+# %% name="failover-property-exercise" tags=["exercise"] points=2 learned="A property of a failover must also cover what the old primary does after it has been replaced."
+def backup_has_all(history):
+    """A backup that takes over has every order that the old primary ever confirms."""
+    ### BEGIN SOLUTION
+    confirmed_by_n1 = [value for server, action, value in history if server == "n1"]
+    takeovers = [value for server, action, value in history if action == "takes over"]
+    for stored in takeovers:
+        for order in confirmed_by_n1:
+            if order not in stored:
+                return f"n2 took over without order {order}"
+    return None
+    ### END SOLUTION
+
+# %% [markdown] name="failover-property-hints" tags=["hints"]
+# 1. Write down a history in which n1 pauses, n2 takes over, and both then confirm an order. Which of the two orders
+#    must be in the list with which n2 took over?
+# 2. Go through the whole history first, and collect the orders that n1 confirms. Then compare them with the list in the
+#    takeover, if there is one. That list may contain further orders.
+
+# %% name="failover-property-mutant-stops" tags=["mutant"] property="Does it matter when"
+def backup_has_all(history):
+    """Stops reading at the takeover."""
+    for place, (server, action, value) in enumerate(history):
+        if action == "takes over" and any(entry[2] not in value for entry in history[:place]):
+            return "an order is lost"
+
+# %% name="failover-property-mutant-both" tags=["mutant"] property="Whose confirmations"
+def backup_has_all(history):
+    """Also counts the orders that the new primary confirms."""
+    orders = {value for server, action, value in history if action == "confirms"}
+    if any(action == "takes over" and orders - set(value) for server, action, value in history):
+        return "an order is lost"
+
+# %% name="failover-property-check" tags=["check"] points=1 title="Tells a safe failover from one that loses an order"
+from dslab.lessons.own_code import failover_property as dslab_failover_property
+
+dslab_failover_property.PROPERTY.judge(backup_has_all, minutes=10)
+
+# %% name="failover-property-hidden" tags=["hidden"] points=1 title="Does so in other histories"
+from dslab.lessons.own_code import failover_property as dslab_failover_property
+
+dslab_failover_property.PROPERTY.judge(backup_has_all, seed=4111)
+
+# %% [markdown] name="failover-server-statement" tags=["exercise"]
+# ### Exercise: write the primary and its backup (30 minutes)
+#
+# Write one class for both servers, with synchronous replication. `self.id` is `"n1"` or `"n2"`, and `Replica` provides:
+#
+# - `self.orders`, a list that is initially empty;
+# - `self.is_primary`, which is read-only. It is always true on n1, and on n2 once it has called `self.take_over()`.
+#
+# | message | from, to | meaning |
+# |---|---|---|
+# | `ClientRequest(number, command)` | client, server | `command` is an order, such as `"a"`. Different orders have different names. |
+# | `ClientReply(number, ok=True)` | server, client | The order in request `number` is confirmed. |
+# | `Copy(orders)` | n1, n2 | Store this list of orders. |
+# | `Stored(orders)` | n2, n1 | I have stored this list of orders. |
+# | `Heartbeat()` | n1, n2 | I am running. |
+#
+# 1. n1 sends a heartbeat at least every 100 ms. n2 takes over when it has had none for a time of your choice, between
+#    200 and 500 ms. This also applies if the first heartbeat never arrives.
+# 2. n1 confirms an order only once both servers have it in `self.orders`, however long that takes.
+# 3. As the backup, n2 stores and acknowledges copies. It ignores clients, or replies with `ok=False`.
+# 4. Once it has taken over, n2 stores and confirms orders alone, and never sends `Stored` again.
+# 5. A server stores only orders that clients have placed. It stores none twice, and never removes one.
+#
+# Messages between the servers may be lost or arrive after later ones, and n1 may pause, so n2 may take over although
+# n1 has not crashed. One server may crash for good, but n2 does not crash once it has taken over.
+#
+# Unless n2 crashes, every order must be confirmed by the end of the run, at least five seconds after the last one is
+# placed. Every 300 ms, both clients now repeat an unconfirmed request, alternating between the servers. You may
+# rely on these retries instead of resending copies with a timer.
+#
+# The stub expects timers called `"heartbeat"` and `"silence"`, but you may choose your own timers and attributes.
+
+# %% name="failover-server-exercise" tags=["exercise"] points=8 learned="A failover can be safe even after a false suspicion, because the old primary can't confirm a new order without its backup."
+class ShopServer(Replica):
+    def on_start(self):
+        ### BEGIN SOLUTION
+        self.waiting = {}
+        if self.is_primary:
+            self.on_heartbeat_timeout()
+        else:
+            self.set_timer("silence", after=250)
+        ### END SOLUTION
+
+    def on_heartbeat_timeout(self):
+        ### BEGIN SOLUTION
+        self.send("n2", Heartbeat())
+        self.set_timer("heartbeat", after=100)
+        ### END SOLUTION
+
+    def on_heartbeat(self, sender, m):
+        ### BEGIN SOLUTION
+        self.set_timer("silence", after=250)
+        ### END SOLUTION
+
+    def on_silence_timeout(self):
+        ### BEGIN SOLUTION
+        self.take_over()
+        ### END SOLUTION
+
+    def on_client_request(self, sender, m):
+        ### BEGIN SOLUTION
+        if self.is_primary and m.command not in self.orders:
+            self.orders.append(m.command)
+        if self.id == "n1":
+            self.waiting[m.command] = (sender, m.number)
+            self.send("n2", Copy(self.orders))
+        else:
+            self.send(sender, ClientReply(m.number, ok=self.is_primary))
+        ### END SOLUTION
+
+    def on_copy(self, sender, m):
+        ### BEGIN SOLUTION
+        if not self.is_primary:
+            self.orders += m.orders[len(self.orders):]
+            self.send(sender, Stored(self.orders))
+        ### END SOLUTION
+
+    def on_stored(self, sender, m):
+        ### BEGIN SOLUTION
+        for order in m.orders:
+            if order in self.waiting:
+                client, number = self.waiting.pop(order)
+                self.send(client, ClientReply(number, ok=True))
+        ### END SOLUTION
+
+# %% [markdown] name="failover-server-hints" tags=["hints"]
+# 1. Start with the heartbeats and the takeover, and remember that setting a timer again restarts it. Then follow one
+#    order through its four messages. When `Stored` arrives, what must n1 have remembered in order to reply to the
+#    right client?
+# 2. Let n1 note the client and the request number of each waiting order, and send its whole list after every request,
+#    even a repeated one. n2 adds only the orders that it lacks, but acknowledges every copy until it takes over. n1
+#    then confirms exactly those waiting orders that the acknowledgement lists.
+
+# %% name="failover-server-mutant-hasty" tags=["mutant"] property="which n2 does not have"
+class ShopServer(Replica):
+    """Confirms an order before the backup has it."""
+
+    def on_start(self):
+        if self.is_primary:
+            self.set_timer("heartbeat", after=100)
+
+    def on_heartbeat_timeout(self):
+        self.broadcast(Heartbeat())
+        self.on_start()
+
+    def on_heartbeat(self, sender, m):
+        pass
+
+    def on_client_request(self, sender, m):
+        self.orders.append(m.command)
+        self.send(sender, ClientReply(m.number, ok=True))
+
+# %% name="failover-server-mutant-quiet" tags=["mutant"] property="has not sent a heartbeat"
+class ShopServer(Replica):
+    """Sends only one heartbeat, because it expects a timer to repeat."""
+
+    def on_start(self):
+        if self.is_primary:
+            self.set_timer("heartbeat", after=10)
+
+    def on_heartbeat_timeout(self):
+        self.broadcast(Heartbeat())
+
+    def on_heartbeat(self, sender, m):
+        pass
+
+    def on_client_request(self, sender, m):
+        pass
+
+# %% name="failover-server-check" tags=["check"] points=6 title="Confirms orders, and takes over without losing one"
+# dslab: replies required
+import dslab
+from dslab.lessons.own_code import failover_server as dslab_failover
+
+dslab.verify("failover-server", ShopServer, dslab_failover.system, cases=dslab_failover.cases(), minutes=30)
+
+# %% name="failover-server-hidden" tags=["hidden"] points=2 title="Does so under other faults"
+# dslab: replies required
+import dslab
+from dslab.lessons.own_code import failover_server as dslab_failover
+
+dslab.verify("failover-server", ShopServer, dslab_failover.system, cases=dslab_failover.cases(seed=4120))
+
 # %% [markdown] name="dead-own-task" tags=["play"]
-# ### Test your backup
+# ### Test your shop
 #
-# Now your function sets n2's timeout. Replication is asynchronous.
+# Both servers now run your class, and the lab reports any violation of the property. n1 has just received order `b`.
 #
-# 1. Click n1 and choose *Crash*. Watch n2 take over.
-# 2. Press *Start over*. *Pause* n1, wait until n2 has `d`, and *Resume* n1. Could a better function always prevent the
-#    split brain?
+# 1. Click n1 and choose *Crash*. Which orders does n2 have when it takes over, and who confirms `b`?
+# 2. Press *Start over*. *Pause* n1, wait until n2 has `d`, and *Resume* n1. How many primaries are there, and does the
+#    property hold?
 
 # %% name="dead-own" tags=["play"] done=["did('crash', 'n1') and n2.role != 'primary' then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 900"] fold=true targets=["n1", "*Start over*; n1"]
-Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED,
-    beside="has", title="Your backup")
+Lab(failover_server.cluster(ShopServer, yours_or("backup_has_all", None)), schedule=failover.cases.ORDERS,
+    start=failover.cases.COPIED, title="Your shop")
 
 # %% [markdown] name="dead-own-answer" tags=["play"]
 # <details><summary>Answer</summary>
 #
-# No, unless the backup never takes over. Your function sees the same gaps before a crash as before a pause, and a pause
-# can outlast any timeout.
+# 1. n2 has every order that n1 has confirmed, and also `b` if its copy was sent. It confirms `b` when c1 retries.
+# 2. There are two primaries, since n2 can't tell a pause from a crash. Yet the property holds: n1 may still confirm an
+#    order that n2 acknowledged before the takeover, but no later one.
 #
 # </details>
 
@@ -230,8 +434,9 @@ Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, st
 # from some point on, bounds hold and no more heartbeats are lost, its mistakes eventually stop. Since nobody knows
 # when, a failover must remain safe even after a false suspicion.
 #
-# Asynchronous replication can lose confirmed orders in a failover. Synchronous replication preserves them, but it
-# responds more slowly and blocks while the backup is silent.
+# Asynchronous replication can lose confirmed orders in a failover. Synchronous replication preserves them even
+# after a false suspicion, provided that the backup stops acknowledging when it takes over. However, it responds more
+# slowly and blocks while the backup is silent.
 
 # %% [markdown] name="dead-notes" tags=["notes"]
 # ### Notes: failure detectors and failover
