@@ -31,7 +31,9 @@ class RingObserver(Observer):
     def sent(self, target: str, message: Any) -> None:
         self.require(target == self.place["successor"], "send", f"sends {message!r} to {target}, not to its successor")
         self.require(self.trigger or self.place["is_starter"], "send", "starts the election, but is not a starter")
-        own = Elected(self.number, self.node.id) if isinstance(message, Elected) else Election(self.number)
+        announcement = Elected(self.number, self.node.id)
+        self.require(self.trigger != announcement, "send", f"sends {message!r} when its announcement comes back")
+        own = announcement if isinstance(message, Elected) else Election(self.number)
         if message != own:
             self.require(message in self.inbox, "send", f"sends {message!r}, which is neither {own!r} nor passed on")
             is_lower = isinstance(message, Election) and message.number in range(self.number)

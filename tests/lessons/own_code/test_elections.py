@@ -45,9 +45,10 @@ WRONG = {
     "follows a list": ({FOLLOW: "self.set_leader([m.leader])"}, "follows ['n2'] without"),
     "keeps the announcement": ({RELAY: "pass"}, "no leader is set at n1 and n4"),
     "announces itself too": ({RELAY: "self.send(self.successor, Elected(self.number, self.id))"}, "announces itself"),
-    "announcement circles": ({IS_OTHER: "if True:"}, "round the ring again"),
+    "announcement circles": ({IS_OTHER: "if True:"}, "when its announcement comes back"),
     "number circles": ({IS_HIGHER: "if m.number >= self.number:"}, "round the ring again"),
-    "elects forever": ({RELAY: f"{RELAY}\n        else:\n            self.send_number(self.number)"}, "more than 50"),
+    "elects forever": ({RELAY: f"{RELAY}\n        else:\n            self.send_number(self.number)"}, "comes back"),
+    "doubles everything": ({RELAY: f"{RELAY}; {RELAY}", PASS_HIGHER: f"{PASS_HIGHER}; {PASS_HIGHER}"}, "more than 50"),
     "floods": ({PASS_HIGHER: f"{PASS_HIGHER}; self.send_number(self.number)"}, "already sent a number"),
     "late number unseats": ({IS_UNMARKED: "elif self.marked: self.set_leader(None)\n        else:"}, "set at n1."),
     "waits for a timer": ({SET_UP: f"{SET_UP}; self.set_timer('wait', 40)"}, "without timers"),
@@ -107,7 +108,7 @@ def test_a_wrong_server_is_refused_for_its_mistake(design):
     edits, phrase = WRONG[design]
     with pytest.raises(CheckFailed) as failed:
         check(server(edits))
-    assert phrase in str(failed.value)
+    assert phrase in " ".join(str(failed.value).split())
 
 
 @pytest.mark.parametrize("design", RIGHT)

@@ -188,10 +188,10 @@ dslab.verify("ring-pass", pass_on, dslab.ring.steps.passing, like=dslab.ring.ste
 # Write the safety property as a function. Return a sentence that says what is wrong if two servers were leader at the
 # same time, at any point in the run. Otherwise, return `None`.
 #
-# - `changes` lists the servers' roles as they were reported, oldest first, such as `[("n2", "candidate"), ("n2",
-#   "leader")]`. A role is `"follower"`, `"candidate"`, `"leader"` or `"crashed"`.
+# - `changes` lists the roles that the servers have reported, oldest first. An entry is a pair such as
+#   `("n2", "leader")`. The other roles are `"follower"`, `"candidate"` and `"crashed"`.
 #
-# Every server begins as a follower and keeps a role until its next entry, which may report the same role again.
+# Nobody is leader at the start. A server keeps its role until its next entry, which may report the same role again.
 
 # %% name="ring-property-exercise" tags=["exercise"] points=2 learned="A safety property must hold at every moment, not only at the end."
 def one_leader(changes):
@@ -209,7 +209,7 @@ def one_leader(changes):
     ### END SOLUTION
 
 # %% [markdown] name="ring-property-hints" tags=["hints"]
-# 1. n1 becomes leader, n2 becomes leader, and n1 becomes a follower. Is that allowed? What if the last two entries are
+# 1. n1 becomes leader, n2 becomes leader, and n1 steps down. Is that allowed? What if the last two entries are
 #    swapped?
 # 2. Go through the entries in order, and keep track of which servers are leader right now. Test after every entry.
 
@@ -241,16 +241,16 @@ dslab_ring.PROPERTY.judge(one_leader, minutes=5)
 #   until a message arrives.
 # - `self.set_leader(name)`, which every server must call once it knows the leader, including the leader itself.
 #
-# Numbers travel in `Election(number)` messages, by the rule of `pass_on`. A server never passes on a lower number.
-# Once it has sent any number, it does not send its own until it knows the leader.
+# Numbers travel in `Election(number)` messages, by the rule that you wrote as `pass_on`. A server never passes on a
+# lower number. Once it has sent any number, it does not send its own until it knows the leader.
 #
 # A server wins when its own number comes back, and then sends the announcement `Elected(number, leader)` with its own
-# number and name. The others learn the leader only from this message, and pass it on unchanged. Neither a number nor an
-# announcement goes any further once it is back at its owner.
+# number and name. The others learn the leader only from this message, and pass it on unchanged. The winner does not
+# pass on its own number, and sends nothing when its announcement comes back.
 #
-# The checks use rings of two to eight servers. Messages may be slow and overtake each other, but none is lost or
-# duplicated, and no server crashes. Don't use timers. Other unnecessary messages cost no points, unless a server sends
-# more than 50 messages, which counts as an election that never ends.
+# The checks use rings of two to eight servers, which may pause but never crash. Messages may be slow and overtake each
+# other, but none is lost or duplicated. Don't use timers. Unnecessary messages that these rules allow cost no points,
+# unless a server sends more than 50 in all, which counts as an election that never ends.
 
 # %% name="ring-server-exercise" tags=["exercise"] points=6 learned="Only the winner can tell that the election is over, so it has to inform the others."
 class RingServer(own_ring.Member):
@@ -331,7 +331,8 @@ dslab.verify("ring-server", RingServer, dslab_ring.checked, cases=dslab_ring.CAS
 import dslab
 from dslab.lessons.own_code import ring as dslab_ring
 
-dslab_rings = [dslab.Case("unseen", "A larger ring holds an election.", [], 6000, nodes=dslab_size, seed=dslab_seed)
+dslab_pause = [dslab.at(15, "pause", node="n4"), dslab.at(120, "resume", node="n4")]
+dslab_rings = [dslab.Case("unseen", "n4 pauses for a while.", dslab_pause, 6000, nodes=dslab_size, seed=dslab_seed)
                for dslab_size in (7, 8) for dslab_seed in (211, 212, 213)]
 dslab.verify("ring-server", RingServer, dslab_ring.checked, cases=dslab_rings, seeds=(214, 215, 216, 217),
              faults=("slow", "pause"), minutes=20)
