@@ -26,7 +26,8 @@ NOT_SIMULATED = {"05-security", "06-lab-zookeeper", "07-lab-kafka", "tokens", "a
 
 # Functions of model answers that only set a timer, make an empty state or test one field, as much other code does.
 COMMONPLACE = {("bound-the-clock", "on_ask_timeout"), ("commit-or-abort", "on_wait_timeout"), ("or-set", "initial"),
-               ("commit-wait", "on_decided"), ("history-shortcut", "need_not_go_back")}
+               ("commit-wait", "on_decided"), ("history-shortcut", "need_not_go_back"),
+               ("failover-server", "on_heartbeat")}
 HARMLESS = {
     ("pass-it-on", "broadcast.protocol:Server.announce"),               # the lesson prints it
     ("siblings", "dynamo.protocol:joined"),                             # a loop over a vector, which compares none
