@@ -13,6 +13,7 @@ from typing import NamedTuple
 from dslab.check.exercises.divergence import Divergence
 from dslab.check.exercises.pointer import Culprit
 from dslab.sim import Trace
+from dslab.sim.observer import OBSERVED
 from dslab.sim.trace import MessageRecord
 
 from .recording import Recording, Step
@@ -129,6 +130,9 @@ def safety_symptoms(recording: Recording, event: int) -> list[Symptom]:
     cause: int | None = event
     while cause is not None:
         happened = trace.events[cause]
+        senders = [step for step in steps_in(recording, cause) if step.sends]
+        if senders and OBSERVED in trace.shown_as.get(happened.node or "", ()):    # it is judged by what it sends
+            return [Symptom(cause, steps=senders)]
         if happened.node in trace.servers and steps_in(recording, cause):
             return [Symptom(cause, steps=writers(recording, cause, [change[0] for change in happened.patch]))]
         if happened.message is not None and (sender := recording.senders.get(happened.message)):
@@ -194,16 +198,17 @@ def stall_symptoms(recording: Recording, since: int | None = None) -> list[Sympt
             caused.add(event.id)
     delivered = {event: m for event, m in deliveries(trace).items() if event in caused and steps_in(recording, event)
                  and m.target in trace.servers}
-    firsts: dict[tuple[str, int], int] = {}
-    for number in delivered:
-        for step in steps_in(recording, number):
-            firsts.setdefault((step.file, step.line), number)
-    if not firsts:
+    if not delivered:
         last = recording.steps[-1].event
         return [Symptom(last, "" if trace.messages else "No message is ever sent.")]
-    furthest = max(firsts.values())
-    m = delivered[furthest]
+    furthest = _furthest(recording, delivered)
     subject = "The run" if since is None else f"{trace.events[since].node}'s request"
+    # A fault may have spoilt the first attempt. If retrying achieves even less, the retry is what fails.
+    retry = _late_retry(trace, delivered) if since is not None else []
+    if retry and all(delivered[number].type != delivered[furthest].type for number in retry):
+        furthest = _furthest(recording, retry)
+        subject = f"When {delivered[retry[0]].source} tries again after a timeout, {subject}"
+    m = delivered[furthest]
     sentence = f"{subject} gets as far as the {m.type} message to {m.target}."
     if not any(step.sends for step in steps_in(recording, furthest)):
         sentence += f" {m.target} handles it but does not send anything."
@@ -214,6 +219,30 @@ def stall_symptoms(recording: Recording, since: int | None = None) -> list[Sympt
     if unsent:
         sentence += f" Line {unsent[-1]}, which sends a message, never runs."
     return [Symptom(furthest, sentence)]
+
+
+def _furthest(recording: Recording, events: Iterable[int]) -> int:
+    """Returns the last of these events in which a line runs for the first time."""
+    firsts: dict[tuple[str, int], int] = {}
+    for number in events:
+        for step in steps_in(recording, number):
+            firsts.setdefault((step.file, step.line), number)
+    return max(firsts.values())
+
+
+def _late_retry(trace: Trace, delivered: dict[int, MessageRecord]) -> list[int]:
+    """Returns the deliveries of a late attempt in which a timer makes the asked server send the same type again."""
+    attempts: dict[int | None, list[int]] = defaultdict(list)
+    for number in delivered:
+        origin: int | None = number
+        while origin is not None and trace.events[origin].kind != "timer":
+            origin = trace.events[origin].cause
+        attempts[origin].append(number)
+    between_servers = [m for m in delivered.values() if m.source in trace.servers]
+    openings = [(m.source, m.type) for m in between_servers[:1]]
+    later = list(attempts.values())[1:]
+    retries = [events for events in later if (delivered[events[0]].source, delivered[events[0]].type) in openings]
+    return retries[-2:][0] if retries else []  # the end of the run may have cut the last one short
 
 
 def sending(recording: Recording, event: int) -> list[Symptom]:
