@@ -29,7 +29,9 @@ _OLD_VOTE = [*_OTHER_VOTE, at(26, "delay_next", "a1", "p1", 500)]
 _OTHER_PROMISE = [*_ASKS_A1_ONCE, *_cut(2, "p1", "a3"), at(21, "mend", "p1", "a2")]
 _HALF = [*_cut(24, "p1", "a3", "a4"), _HEAL]
 _COPIES = [_replies_take(5, "a1", duplicate=1), _replies_take(20, "a2"), _replies_take(20, "a3")]
-_RESTART = [at(22, "crash", "p1"), at(23, "restart", "p1"), at(60, "request", "w", to="p1", client="c2")]
+_C2_ASKS = at(60, "request", "w", to="p1", client="c2")
+_RESTART = [at(22, "crash", "p1"), at(23, "restart", "p1"), _C2_ASKS]
+_LATE_RESTART = [at(32, "crash", "p1"), at(33, "restart", "p1"), _C2_ASKS]
 _A3_ALONE = [*runs._BOTH_FAST, runs._asks(10, "p1", "v"), *_cut(24, "p1", "a1", "a2")]
 
 _RUNS = (
@@ -42,6 +44,7 @@ _RUNS = (
     _alone("other-vote", "p1's first proposal reaches only a1, and the next six only a2.", _OTHER_VOTE),
     _alone("old-vote", "Only a1 gets p1's first proposal, and replies late. Only a2 gets the next six.", _OLD_VOTE),
     _alone("restart", "p1 restarts while its first promises are in transit. Then c2 asks it for w.", _RESTART),
+    _alone("late-restart", "p1 restarts while `Accepted` is in transit. Then c2 asks it for w.", _LATE_RESTART),
     runs.SECOND_ASKS._replace(
         name="late-report",
         shows="Only a3 has accepted v. Its promise reaches p2 just after those of a1 and a2.",

@@ -34,7 +34,9 @@ class Attempts(Observer):
         self.used: set[str] = set()
 
     def started(self) -> None:
-        self.ballot = self.wish = self.chosen = None
+        self.ballot: Any = None
+        self.wish: Any = None
+        self.chosen: Any = None
         self.used_before_restart = set(self.used)
 
     def received(self, sender: str, message: Any) -> None:

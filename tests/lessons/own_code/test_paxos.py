@@ -6,7 +6,7 @@ import pytest
 
 from dslab import CheckFailed, at, check_trace, simulate
 from dslab.debug import record
-from dslab.debug.symptoms import stall_symptoms
+from dslab.debug.symptoms import safety_symptoms, stall_symptoms
 from dslab.lessons.own_code import paxos as own_paxos
 from dslab.lessons.own_code.paxos_cases import CASES
 from dslab.protocols.paxos import steps_cases
@@ -157,6 +157,12 @@ def test_a_right_proposer_passes(design, capsys):
     assert capsys.readouterr().out.startswith("paxos-proposer: right.")
 
 
+def test_a_proposer_must_survive_a_reply_from_before_its_restart():
+    with pytest.raises(CheckFailed) as caught:
+        exec(cell("paxos-proposer-check"), answers(edits={PHASE_2: "if m.ballot == self.ballot:"}))
+    assert caught.value.case.name == "late-restart"
+
+
 def test_the_model_property_passes(capsys):
     exec(cell("paxos-property-check"), answers())
     assert capsys.readouterr().out.startswith("paxos-property: right.")
@@ -183,6 +189,13 @@ def test_a_promise_for_an_old_ballot_is_neither_told_nor_drawn_as_a_second_promi
     counted = [tally.counted for event in tallies if event <= proposal for tally in tallies[event]]
     assert set(counted) == {(), ("a3",)}
     assert "It has only one promise, but proposes its own value." in words(run)
+
+
+def test_a_broken_rule_is_traced_to_the_statement_that_sends():
+    run = run_of("counter-in-memory", "restart")
+    [verdict] = [verdict for verdict in check_trace(run.trace) if verdict.title == BALLOTS]
+    [symptom] = safety_symptoms(record(run.system, seed=1, schedule=run.trace.schedule, until=100), verdict.event)
+    assert {send.message for step in symptom.steps for send in step.sends} == {"Prepare(ballot=[1, 'p1'])"}
 
 
 def test_a_stalled_request_is_followed_into_its_retries():
