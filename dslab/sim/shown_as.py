@@ -98,6 +98,7 @@ WORDS = {
     "broadcast": Word("it delivers one piece of `news`, as in `broadcast`"),
     "kafka": Word("it is a broker, a producer or a consumer in the `kafka` model"),
     "local_reads": Word("it has `applied` a log to its `values`, as in `local_reads`"),
+    "routes": Word("an observer derives its Chord `lookups`, as in `lessons.own_code.chord`", "wrong_hop"),
     "sharded_store": Word("its group `serves` some shards of a `store`, as in `kv_store.shards`"),
     "transfer": Word("its `state` follows the votes on a transfer of money, as in `transfer`"),
     "two_generals": Word("it bases its `decision` on the messages it receives, as in `two_generals`"),

@@ -53,6 +53,8 @@ _IN_PROTOCOLS: dict[str, tuple[str, ...]] = {
     "siblings": _protocol("dynamo.protocol", "Replica.merged"),
     "ring-owner": (_protocol("consistent_hashing.placement", "owner first_at after unwrapped")
                    + _protocol("consistent_hashing.placement_steps", "clockwise")),
+    "chord-lookup": (_protocol("chord.ring", "find_closer closest_preceding_node", "Ring")
+                     + _protocol("chord.lookup", "on_find_successor find_successor give_up_on", "Router")),
     "commit-or-abort": _protocol("transfer.protocol", "on_start on_wait_timeout inquire on_prepare on_decision",
                                  "Patient"),
     "commit-wait": _protocol("spanner.protocol", "choose_timestamp on_decided on_wait_timeout", "Server"),

@@ -31,6 +31,7 @@ from .repairs import Repairs
 from .replication import Replication
 from .ring_surveys import Placements, Successors
 from .rounds import Rounds
+from .routes import Routes
 from .shards import Shards
 from .shops import Shops
 from .slot_turns import SlotTurns
@@ -75,6 +76,7 @@ TOPICS: dict[type[Teller], set[str]] = {
     Groups: {"sharded_store"},
     Placements: {"hash_ring"},
     Successors: {"hash_ring"},
+    Routes: {"routes"},
     Lookups: {"hash_ring"},
     Tables: {"buckets"},
     Trees: {"tree"},

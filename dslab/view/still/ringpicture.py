@@ -105,6 +105,9 @@ def ring(scene: Scene, node: str | None, asking: bool = False, moved: dict[str, 
             if not asking:
                 _draw_fingers(canvas, shape, spots, lookup, scene)
             _draw_lookup(canvas, shape, spots, lookup, None if asking else _owner(servers, lookup.fields["key"]))
+            if node in spots and (wrong := scene.nodes[node].fields.get("wrong_hop")) in spots:
+                _draw_hop(canvas, shape, spots[node], spots[wrong], "!")
+                canvas.sentences.append(f"{node} wrongly names {wrong}.")
             key, words = _part(lookup.asker, lookup.fields["key"]), f"key {sought}"
             if not _draw_key(canvas, shape, key, f"{keys.pop(key)}, {words}" if key in keys else words, INK):
                 canvas.marks.append(centred(4 + text_width(words, bold=True) / 2, 7, words, INK, True))

@@ -5,7 +5,7 @@
 # such a table and repair it as servers come and go. The first three parts cover Chord, and the last covers Kademlia.
 # The papers on both protocols call a server a *node*, as does some of our code.
 #
-# Work through [part 3.4](../03-storage.ipynb#placement), on consistent hashing, before you start.
+# Work through [part 3.4](../03-storage.ipynb#placement), on consistent hashing and Chord, before you start.
 
 # %% name="chord-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
@@ -20,8 +20,8 @@ progress("chord-and-kademlia")
 # smaller ones.
 #
 # Chord, published in 2001, finds keys in the same way. On a ring of a million servers, each server knows only about
-# twenty others, yet a search for a key contacts only about ten servers on average. In this part you will write the
-# function that chooses the next jump.
+# twenty others, yet a search for a key contacts only about ten servers on average. In this part you will see what
+# happens when the servers' tables are out of date, and let a complete Chord server use your choice of the next jump.
 
 # %% name="chord-setup"
 from dslab import Lab, Prediction, show_source
@@ -30,14 +30,13 @@ from dslab.protocols.chord import joining
 from dslab.protocols.identifiers import between
 
 # %% [markdown] name="chord-explain-fingers" tags=["explain"]
-# ### The rule you will write
+# ### The rule for a hop
 #
-# We use the ring from [part 3.4](../03-storage.ipynb#placement), with positions 0 to 63. That part builds a finger
-# table and follows a lookup hop by hop. Its notes label Chord's rules R1 to R13, and we use the same labels here.
+# We use the ring from [part 3.4](../03-storage.ipynb#placement), with positions 0 to 63. There you wrote a lookup
+# for correct tables. That part's notes label Chord's rules R1 to R13, and we use the same labels here.
 #
 # If a server can't identify a key's owner, it names the last server it knows of before the key (R4). The lookup asks
-# that server next, which counts as one hop (R5). Before writing R4, you will see what happens when a server's tables
-# are wrong.
+# that server next, which counts as one hop (R5). We begin with what happens when a server's tables are wrong.
 
 # %% [markdown] name="fingers-predict-task" tags=["predict"]
 # ### Out-of-date fingers
@@ -72,8 +71,8 @@ Lab(joining.with_old_fingers(), schedule=joining.three_join(lookup_at), until=lo
 #
 # </details>
 #
-# A server runs the following method when a lookup reaches it. You will write the function called near the end. You can
-# ignore `avoid`, which lists servers that did not respond.
+# A server runs the following method when a lookup reaches it. You will write the function called near the end, which
+# is R4 on its own, so you can adapt it from your lookup in part 3.4. This time, you can ignore `avoid`.
 
 # %% name="chord-explain-lookup-source" tags=["explain"]
 show_source(chord.Server.find_closer)

@@ -16,7 +16,7 @@ import { ringTabs, ringViews } from "./ring/tabs.js";
 const CLUSTER_UP_TO = 60;
 
 parts.ring = {
-  tabs: (spec) => (hasRing(spec) ? ringTabs() : []),
+  tabs: (spec) => (hasRing(spec) ? ringTabs(spec) : []),
   views: (ctx) => (hasRing(ctx.spec) ? ringViews(ctx) : {}),
   stage: (ctx, handlers) => (hasRing(ctx.spec) ? createRing(ctx, handlers) : null),
   lead: (store, usual) => hopLead(store) ?? resultLead(store, usual),

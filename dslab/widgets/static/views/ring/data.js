@@ -89,7 +89,7 @@ const isJoining = (dht) => dht.alone && dht.fingers.every(({ node }) => node ===
 function lookupIn(number, item, size) {
   if (!isRecord(item) || whole(item.key) === null || item.key >= size) return null;
   return {
-    number, key: item.key, path: names(item.path), asking: names(item.asking), owner: name(item.owner),
+    number, key: item.key, path: names(item.path), asking: names(item.asking), owner: name(item.owner), queries: whole(item.queries),
     state: ["found", "failed", "refused"].includes(item.state) ? item.state : "going",
   };
 }
@@ -311,11 +311,14 @@ function grow(lookup, shown, trace, i, metric) {
   const { hops } = lookup;
   const k = trace.message(i);
   const sender = trace.kind(i) === "deliver" && k !== null ? trace.messages.from(k) : null;
-  const told = sender !== null && hops.some((hop) => hop.name === sender) ? sender : null;
+  // A lookup that counts its queries is derived from messages. Its path omits a sender that replies to an older lookup.
+  const isDerived = shown.queries !== null;
+  const told = hops.some((hop) => hop.name === sender) && (!isDerived || shown.path.includes(sender)) ? sender : null;
   const awaited = hops.findLast((hop) => hop.name === told && hop.answered === null);
   if (awaited) Object.assign(awaited, { answered: i, replied: trace.messages.sentEvent(k) });
   const missed = metric !== "xor" && hops.some((hop) => hop.role === "owner" && hop.answered !== null);      // the owner had no value
-  let parent = told ?? (metric === "xor" || missed ? hops.findLast((hop) => hop.answered !== null)?.name : lookup.path.at(-1)) ?? lookup.node;
+  const repeated = isDerived && shown.queries !== lookup.queries ? shown.asking.slice(-1).find((item) => lookup.asking.includes(item)) : undefined;
+  let parent = told ?? (isDerived ? shown.path.at(-1) : metric === "xor" || missed ? hops.findLast((hop) => hop.answered !== null)?.name : lookup.path.at(-1)) ?? lookup.node;
   const round = 1 + (hops.findLast((hop) => hop.name === parent)?.round ?? 0);
   const at = told === null ? i : trace.messages.sentEvent(k);
   let added = 0;
@@ -329,11 +332,15 @@ function grow(lookup, shown, trace, i, metric) {
   for (const item of appended(lookup.path, shown.path, lookup.node)) {
     const asked = hops.findLast((hop) => hop.name === item && !hop.walked);
     if (asked) asked.walked = true;
-    else add(item, { walked: true });
+    else if (!isDerived) add(item, { walked: true });
+  }
+  if (repeated) {
+    hops.findLast((hop) => hop.name === repeated).over ??= i;
+    add(repeated, { repeats: repeated !== told });
   }
   for (const item of shown.asking) if (!lookup.asking.includes(item) && !hops.some((hop) => hop.name === item && hop.event === i)) add(item, {});
   for (const hop of hops) if (!shown.asking.includes(hop.name)) hop.over ??= i;      // the asker no longer waits for it
-  Object.assign(lookup, { path: shown.path, asking: shown.asking });
+  Object.assign(lookup, { path: shown.path, asking: shown.asking, queries: shown.queries });
   const before = lookup.owners.at(-1)?.owner ?? null;
   if (shown.owner !== before && !missed) {
     lookup.owners.push({ event: i, owner: shown.owner });
@@ -425,6 +432,7 @@ export function explainHop(lookup, hop, history) {
   const avoided = lookup.hops.filter((item) => item.event < hop.event && item.over <= hop.event && silent(lookup, item)).map((item) => item.name);
   if (isSpare(hop)) return { left, why: "the lookup ended without its answer" };
   if (hop.role === "replica") return { left, why: "no value so far, so the search for a replica continues" };
+  if (hop.repeats) return { left, why: "asked again after no answer" };
   if (hop.role === "again") return { left, why: avoided.length ? `asked again, because ${avoided.at(-1)} did not answer` : "asked again" };
   if (lookup.joins && hop === lookup.hops[0]) return { left, why: `${lookup.node} joins through it` };
   const known = contactsOf(teller, hop.parent).map((item) => ({ ...item, position: where(item.name) })).filter((item) => item.position !== null);

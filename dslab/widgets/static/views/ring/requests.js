@@ -12,6 +12,9 @@ const SHOWN_REQUESTS = 2;
 
 export const takesLookups = (spec) => spec.clients?.length > 0 && spec.servers.some((id) => spec.fields?.[id]?.includes("lookups"));
 
+/** A ring whose lookups an observer derives only finds owners: it stores nothing, and no server can join it. */
+export const storesKeys = (spec) => !spec.servers.some((id) => spec.shown_as?.[id]?.includes("routes"));
+
 /** The server to which requests go: the chosen one while it runs, else the first that does. */
 const entryServer = ({ store, spec }, { members }) => [store.entry, ...spec.servers].find((id) => members.has(id));
 
@@ -48,8 +51,8 @@ export function createRequestsView(ctx) {
   const status = h(doc, "b", { class: "ds-dht-status" });
   const replies = h(doc, "div", { class: "ds-dht-replies" });
   const table = h(doc, "table", { class: "ds-dht-keys", "aria-label": "Keys" });
-  const el = h(doc, "div", { class: "ds-inset ds-dht" }, row(label("key", key), label("value", value), put, get),
-    lookUpRow, row(add, status), replies, h(doc, "div", { class: "ds-inset-scroll" }, table));
+  const el = h(doc, "div", { class: "ds-inset ds-dht" }, storesKeys(spec) && row(label("key", key), label("value", value), put, get),
+    lookUpRow, storesKeys(spec) && row(add, status), replies, h(doc, "div", { class: "ds-inset-scroll" }, table));
   let [frame, model, health] = [null, null, null];
   let drawn = "";
   let listed = null;
@@ -113,7 +116,7 @@ export function createRequestsView(ctx) {
   }
 
   setAttrs(table.parentElement, { tabindex: "0", role: "region", "aria-label": "Where the keys are" });
-  return { el, update, acts: true, idle: () => !takesLookups(spec), focus: () => key.focus() };
+  return { el, update, acts: true, idle: () => !takesLookups(spec), focus: () => (storesKeys(spec) ? key : position).focus() };
 }
 
 /** Returns the key of the latest request, or of the first one while that is still to come. "#54" names no key. */

@@ -37,6 +37,7 @@ export function routeStep(lookup, hop, history) {
   const withSilence = (reason) => [reason, silent(lookup, hop) && "silent"].filter(Boolean).join(", ");
 
   if (metric === "xor") return [target, withSilence(left === null ? "" : `distance ${distanceText(left)}`)];
+  if (hop.repeats) return [`${lookup.node} → ${target}`, withSilence("again")];
   if (hop.role === "again") return [`back to ${hop.name}`, withSilence("to choose again")];
   if (hop.role === "replica") return [target, withSilence("seeks a replica")];
   if (hop.parent === hop.name) return [target, "names itself"];

@@ -225,7 +225,7 @@ export function referralShapes(doc, room, from, to) {
   return [s(doc, "path", { d: curvePath(curve), class: "ds-referral" }), arrowHead(doc, pointOn(curve, 1), "ds-referral-head")];
 }
 
-/** The stroke of a hop. `look`: "", "silent", "going", "named"; without a number no roundel. */
+/** The stroke of a hop. `look`: "", "silent", "going", "named", "wrong"; without a number no roundel. */
 export function hopShapes(doc, room, { from, to, look, number = null, selected = false, taken = [] }) {
   const whole = wayOf(room, from, to);
   if (Math.hypot(whole.b.x - whole.a.x, whole.b.y - whole.a.y) < 3) return { line: [], mark: [] };
@@ -234,7 +234,7 @@ export function hopShapes(doc, room, { from, to, look, number = null, selected =
   const at = number === null ? null : numberPlace(ringAt(room, from), whole, whole.ashore || look === "named" ? 0.5 : 0.66, number, taken);
   const line = [s(doc, "path", { d: curvePath(curve), class: `ds-hop${look ? ` is-${look}` : ""}` }), arrowHead(doc, end, `ds-hop-head${look ? ` is-${look}` : ""}`)];
   const mark = number === null ? [] : [selected && s(doc, "circle", { cx: fix(at.x), cy: fix(at.y), r: 13.5, class: "ds-hop-focus" }),
-    s(doc, "circle", { cx: fix(at.x), cy: fix(at.y), r: 9.5, class: `ds-hopn${look === "silent" ? " is-silent" : ""}` }),
+    s(doc, "circle", { cx: fix(at.x), cy: fix(at.y), r: 9.5, class: `ds-hopn${look ? ` is-${look}` : ""}` }),
     s(doc, "text", { x: fix(at.x), y: fix(at.y + 4.3), "text-anchor": "middle", class: "ds-t12 ds-b ds-on-ink" }, String(number))].filter(Boolean);
   return { line, mark };
 }

@@ -7,7 +7,7 @@ import { barLength, contactsOf, distance, distanceText, explainHop, hopSentence,
 import { choiceText, hopChoice } from "./choice.js";
 import { churnAt } from "./churn.js";
 import { ownerDoubt, ringHealth } from "./health.js";
-import { createRequestsView, withClientList } from "./requests.js";
+import { createRequestsView, storesKeys, withClientList } from "./requests.js";
 import { isHopExamined, shownLookup } from "./selection.js";
 import { serverHue, severalTokens } from "./shapes.js";
 import { choiceTable, choiceTableElement } from "./table.js";
@@ -22,8 +22,8 @@ const CHANGE_NOUNS = { join: ["join"], leave: ["leave"], crash: ["crash", "crash
 const CHANGE_WORDS = { join: "joins", leave: "leaves", crash: "crashes", restart: "is back" };
 
 /** The tabs of a system with a ring. */
-export function ringTabs() {
-  return [["lookup", "Lookup"], ["ringtable", "Ring table"], ["churn", "Churn"], ["race", "Race"], ["dht", "Put and get"]];
+export function ringTabs(spec) {
+  return [["lookup", "Lookup"], ["ringtable", "Ring table"], ["churn", "Churn"], ["race", "Race"], ["dht", storesKeys(spec) ? "Put and get" : "Find a key"]];
 }
 
 /** The views behind them, by id. */

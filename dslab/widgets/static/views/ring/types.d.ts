@@ -72,6 +72,8 @@ export interface Hop {
   found: boolean;
   asked: boolean;
   walked: boolean;
+  /** The same server was asked last, and has not answered. */
+  repeats?: boolean;
 }
 
 export type RingHistory = ReturnType<typeof import("./data.js").ringHistory>;
