@@ -5,6 +5,9 @@ import pytest
 from dslab import CheckFailed, at, check_trace
 from dslab.check.assumptions import is_excused, unforeseen_fault
 from dslab.sim.commands import examples
+from dslab.view import read
+from dslab.view.scene import scenes_at
+from dslab.view.still import ringpicture
 from tests.lessons.own_code.chord_designs import RIGHT, WRONG, cell, notebook, ring
 from tests.truth.attested import play
 
@@ -59,6 +62,12 @@ def test_a_wrong_reply_fails_in_the_step_that_sends_it():
     event = check_trace(trace)[0].event
     assert event == replies[1].sent_event
     assert trace.state_at(event)["n2"]["wrong_hop"] == "n7"
+
+
+def test_the_saved_picture_draws_a_wrong_reply():
+    _, trace = play(ring(WRONG["successors only"][1]), *LOOKUP)
+    [scene] = scenes_at(read(trace), [check_trace(trace)[0].event])
+    assert "n2 wrongly names n5." in ringpicture.ring(scene, "n2")
 
 
 def test_the_labs_script_makes_the_same_run():
