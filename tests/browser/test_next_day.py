@@ -182,7 +182,7 @@ def test_ticks_survive_the_night_although_no_card_is_run(page: Page, course: Pat
         page.wait_for_function(IS_AFTER_THE_CHECK)
         expect(page.locator(".jp-Cell:focus")).to_be_in_viewport()
         page.evaluate(SHOW, 1)
-        expect(card).to_contain_text("1 of 5 exercises correct")
+        expect(card).to_contain_text("1 of 10 exercises correct")
         page.add_script_tag(path=axe)
         assert axe_violations(page, ".dslab-card") == []
         card.get_by_text("Exercises by part").click()
@@ -191,7 +191,7 @@ def test_ticks_survive_the_night_although_no_card_is_run(page: Page, course: Pat
     with day(course) as address:
         open_notebook(page, address.format("00-start-here"))
         page.evaluate(SHOW, -1)
-        expect(card).to_contain_text("Next: pick the value (15 minutes), in the notebook “Consensus”")
+        expect(card).to_contain_text("Next: never two leaders (5 minutes), in the notebook “Consensus”")
         expect(card).not_to_contain_text("passed earlier")  # the check has saved the answer
         card.get_by_role("link", name="Go on").click()
         page.wait_for_function(IS_AFTER_THE_CHECK)

@@ -7,7 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.notebooks import instructor_notebook
+from dslab.authoring.source import read_source
 from dslab.commands.main import main
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of, notebook_of
@@ -74,13 +76,15 @@ def uploaded_marks(path):
 
 
 @pytest.mark.slow
+@pytest.mark.notebook("02-consensus")
 def test_a_perfect_hand_in_without_the_new_exercises_gets_no_mark_from_any_command(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("in").mkdir()
     shutil.copy(CONSENSUS, "in/anna.ipynb")
     Path("class.csv").write_text("Name,Username,Consensus\nAnna Ek,anna,\n")
     Path("semester.toml").write_text(SEMESTER)
-    Path("02-consensus.ipynb").write_text(json.dumps(instructor_notebook(source_of("ring-pass"))))
+    section = read_source(NOTEBOOKS / "source" / "02_consensus")  # as course.toml has it, with its electives
+    Path("02-consensus.ipynb").write_text(json.dumps(instructor_notebook(section)))
     grading = ["--allow-reduced", "--workers=1"]
 
     assert main(["grade", "in", "--assignment=02-consensus.ipynb", "--out=graded", *grading]) == 0

@@ -14,8 +14,10 @@ from tests.notes.test_notes import PARTS, with_recalled
 # Variables that the notes give to another role or algorithm than the exercise's.
 ELSEWHERE = {
     "1.2": "number",
+    "2.2": "chosen",
     "3.2": "key value version answers acks",
     "3.5": "agreed new asking prepared committed aborted",  # all but the first are values of `state`
+    "4.1": "suspect timeout",
     "4.2": "number ticket writing holder waiting asked",
     "4.6": "queue outputs fetched executions files renamed chunk open primary",
 }
@@ -23,6 +25,8 @@ ELSEWHERE = {
 LEFT_TO_STUDENTS = {
     "1.2": "table",
     "1.7": "waiting",
+    "2.1": "leader",
+    "2.2": "promises accepts",
     "3.5": "held",
     "4.2": "seen",
     "4.6": "waiting running complete places",
