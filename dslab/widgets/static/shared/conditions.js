@@ -139,29 +139,16 @@ export function readCondition(text, spec) {
     return (env) => items.map((item) => item(env));
   }
 
-  /** Reads the rest of a name such as `self.count`, under which a trace records an attribute of a student's class. */
-  function wholeName(first) {
-    if (first !== "self" || !is(".")) return first;
-    next();
-    const { name } = peek();
-    if (name === undefined) fail("the name of an attribute");
-    next();
-    return `self.${name}`;
-  }
-
   function named(token, scoped) {
     const { name } = token;
     if (nodes.includes(name)) {
       if (!is(".")) fail(`a field, such as ${name}.${spec.shows?.[name]?.[0] ?? "status"}`);
       next();
-      const field = peek().name;
-      if (field === undefined) fail("the name of a field");
-      next();
-      const attribute = wholeName(field);
-      return (env) => fieldOf(env.frame.nodes.get(name), attribute);
+      const field = wholeName(readName(reader), reader);
+      return (env) => fieldOf(env.frame.nodes.get(name), field);
     }
     if (scoped) {
-      const attribute = wholeName(name);
+      const attribute = wholeName(name, reader);
       return (env) => fieldOf(env.node, attribute);
     }
     if (name === "time" || name === "kind") {
@@ -274,6 +261,20 @@ function tokensOf(source) {
     at = TOKENS.lastIndex;
   }
   return [...tokens, { end: true, at: source.length, text: "" }];
+}
+
+function readName({ peek, next, fail }) {
+  const { name } = peek();
+  if (name === undefined) fail("the name of a field");
+  next();
+  return name;
+}
+
+/** Reads the rest of a name such as `self.count`, under which a trace records an attribute of a student's class. */
+function wholeName(first, reader) {
+  if (first !== "self" || !reader.is(".")) return first;
+  reader.next();
+  return `self.${readName(reader)}`;
 }
 
 // ---- values: plain data of the trace, looked at through own properties only ------------------------------------------
