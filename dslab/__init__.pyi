@@ -356,8 +356,9 @@ else:
             seed: any integer.
             progress: whether every request must be answered by the end.
             catalogue: the id of the misconception that the case exposes, such as "C14", or "" if there is none.
-            question: a question for a student whose answer fails this case, which must not give away the fix. Without one,
-                a check asks about the violated property.
+            question: a question for a student whose answer fails this case, which must not give away the fix. It is asked
+                whichever way the case fails, so it should not state what a wrong answer does. Without one, a check asks
+                about the violated property.
         """
         def __init__(self, name: str, shows: str, schedule: list[dict[str, Any]], until: float, nodes: int = 3,
                      clients: int = 1, seed: int = 1, progress: bool = True, catalogue: str = "",

@@ -117,7 +117,7 @@ def test_an_open_prediction_closes_every_way_to_the_code():
 def test_a_lab_that_hides_its_properties_shows_code_but_none_of_them():
     lab = Lab(system := ring.cluster(), until=300, hide_properties=True)
     told = all_that_is_sent(lab) + repr(lab.recording().sources)
-    assert "def on_start" in told and not [rule for rule in system.always if rule.__name__ in told]
+    assert "def answer" in told and not [rule for rule in system.always if rule.__name__ in told]
 
 
 @pytest.mark.slow
