@@ -108,6 +108,8 @@ def reached_from(cls: type) -> list[Any]:
             waiting += [value for _, name, value in used_from_outside(function)
                         if own or name in function.__code__.co_freevars]
         elif issubclass(type(thing), type) and (thing is cls or is_own(thing.__module__)):
+            # One of our classes may stand between two of the user's, as it does in an observed class.
+            waiting += [ancestor for ancestor in thing.__mro__ if is_own(ancestor.__module__)]
             waiting += [*thing.__bases__, *vars(thing).values()]
             waiting += [one.default_factory for one in vars(thing).get("__dataclass_fields__", {}).values()]
         elif type(thing) is types.ModuleType and is_own(thing.__name__):
