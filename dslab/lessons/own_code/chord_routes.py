@@ -39,6 +39,7 @@ class Routes(Observer):
             self.paths: dict[tuple[str, str], list[str]] = {}  # to each query's receiver, by receiver and number
             self.named: dict[Choice, list[str]] = {}  # the path that has led to each choice
             self.unanswered_since: dict[str, float] = {}
+            self.given_up: list[str] = []  # the servers that the lookup's latest query has avoided
         elif isinstance(message, FindSuccessor):
             self.to_answer[sender, repr(message.number)] = message
         elif self.lookup and type(message) in ROLES and (path := self.paths.get((sender, repr(message.number)))):
@@ -57,7 +58,8 @@ class Routes(Observer):
                 self._follow_query(self.lookup, target, message)
         elif isinstance(message, ClientReply) and self.lookup:
             self._note_silence(self.lookup)
-            key, owner = self.lookup["key"], str(message.result)
+            key = self.lookup["key"]
+            owner = str(message.result)
             right = clockwise(self.size, key)[0]
             self.require(owner == right, "lookup", f"returns {owner} as the owner of {key}, which belongs to {right}")
             path = self._path_to(self.lookup, (OWNER, owner), self.lookup["silent"])
@@ -75,12 +77,15 @@ class Routes(Observer):
 
     def _follow_query(self, lookup: dict[str, Any], target: str, query: FindSuccessor) -> None:
         self._note_silence(lookup)
-        self.require(
-            query.key == lookup["key"], "lookup", f"looks up {lookup['key']}, but asks {target} for {query.key!r}"
-        )
+        said = f"looks up {lookup['key']}, but asks {target} for {query.key!r}"
+        self.require(query.key == lookup["key"], "lookup", said)
         for name in _avoided(query):
             said = f"tells {target} to avoid {name}, which has not kept this lookup waiting for {PATIENCE} ms"
             self.require(name in lookup["silent"], "lookup", said)
+        for name in self.given_up:
+            said = f"had begun to avoid {name} in this lookup, but now asks {target} without avoiding it"
+            self.require(name in _avoided(query), "lookup", said)
+        self.given_up = _avoided(query)
         is_other = target != self.node.id
         path = self._path_to(lookup, (NEXT_HOP, target), _avoided(query)) if is_other else []
         self.paths[target, repr(query.number)] = [*path, target]

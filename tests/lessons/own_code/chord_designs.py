@@ -12,6 +12,7 @@ AWAITED = "if m.number == self.number and self.route[-1:] == [sender]:"
 ON_HOP, ON_OWNER = "\n            self.route.append", "\n            self.route = []"
 GIVE_UP = "self.silent.append(self.route.pop())"
 TIMER = 'self.set_timer("reply", after=100)'
+STOP_TIMER = 'self.cancel_timer("reply")'
 KNOWN = "self.successors + [name for _, name in self.fingers]"
 BETWEEN = "self.between(self.position_of(name), self.position_of(closest), m.key)"
 BEGIN = "self.silent = []\n        self.query()"
@@ -31,7 +32,7 @@ WRONG = {
     "no timer": (PROGRESS, [(TIMER, "pass")]),
     "asks the dead again": (PROGRESS, [(GIVE_UP, "pass")]),
     "goes back without avoiding": (PROGRESS, [(GIVE_UP, "self.route.pop()")]),
-    "remembers one silent server": (PROGRESS, [(GIVE_UP, "self.silent = [self.route.pop()]")]),
+    "remembers one silent server": (LOOKUPS, [(GIVE_UP, "self.silent = [self.route.pop()]")]),
     "no timer on the way back": (
         PROGRESS,
         [(GIVE_UP + "\n        self.query()", GIVE_UP + '\n        self.query()\n        self.cancel_timer("reply")')],
@@ -64,6 +65,27 @@ WRONG = {
     "goes on after the end": (LOOKUPS, on_hop("m.number == self.number")),
     "finishes twice": ("no lookup is in progress", on_owner("m.number == self.number")),
     "timer runs on": ("IndexError", [('self.cancel_timer("reply")', "pass")]),
+    "too patient": (PROGRESS, [("after=100", "after=1000")]),
+    "an old hop stops the timer": (PROGRESS, on_hop(f"{STOP_TIMER} or {AWAITED[3:-1]}")),
+    "an old owner stops the timer": (PROGRESS, on_owner(f"{STOP_TIMER} or {AWAITED[3:-1]}")),
+    "forgives a late server": (
+        LOOKUPS,
+        [(AWAITED, "self.silent = [name for name in self.silent if name != sender]\n        " + AWAITED)],
+    ),
+    "owns its predecessor's position": (
+        REPLIES,
+        [
+            (
+                ANSWER,
+                "        if m.key == self.position_of(self.predecessor):\n"
+                "            return self.send(sender, SuccessorIs(m.number, self.id))\n" + ANSWER,
+            )
+        ],
+    ),
+    "shares its list": (
+        "all nodes share",
+        [("Server):", "Server):\n    silent = []"), ("self.silent = []", "self.silent.clear()")],
+    ),
     "impatient": (LOOKUPS, [("after=100", "after=98")]),
     "one timer per lookup": (LOOKUPS, [(TIMER, f'self.is_timer_set("reply") or {TIMER}')]),
     "gives up": (LOOKUPS, [(GIVE_UP, "return self.finish(self.route[-1])")]),
@@ -78,7 +100,7 @@ RIGHT = {
     "uses late replies": [(AWAITED, "if m.number == self.number and self.route:")],
     "extends a table's copy": [(KNOWN, "self.successors\n        known += dict(self.fingers).values()")],
     "numbers by key": [("self.number += 1", "self.number = key")],
-    "patient": [("after=100", "after=700")],
+    "patient": [("after=100", "after=900")],
     "sets": [("self.silent = []", "self.silent = set()"), ("silent.append", "silent.add")],
     "starts over": [(GIVE_UP, GIVE_UP + "\n        self.route = [self.id]")],
     "names itself": [
