@@ -22,6 +22,7 @@ from .error_text import PACKAGE, AnswerLine, line_name, sentence
 from .feedback import CheckFailed
 from .importer import importer
 from .pointer import AnotherCallError
+from .property_results import VIOLATED
 from .report import Report
 from .situations import WRONG_FORM, Situation, is_exception, kind_of, matches, plain
 
@@ -150,7 +151,8 @@ def question_about(case: Situation, found: Any) -> str:
     if isinstance(found, Raised):
         endless = isinstance(found.error, HandlerTimeout)
         return "Is there a loop that never ends?" if endless else "What did your function expect here?"
-    if found is None and not is_exception(case.expected):
+    is_verdict = case.expected is VIOLATED  # a property returns None on purpose when it sees nothing wrong
+    if found is None and not is_exception(case.expected) and not is_verdict:
         return "Does your function reach a `return` in this call? Printing a value does not return it."
     if (kind := kind_of(case.expected)) and kind != kind_of(found):
         return f"The result must be {kind}. What does your function return?"

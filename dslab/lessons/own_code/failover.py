@@ -9,7 +9,8 @@ from dslab.protocols.failover.synchronous import Copy, Stored
 from dslab.sim import ClientReply, ClientRequest, Node, message
 from dslab.sim.observer import Observer
 
-EARLIEST, LATEST = 200, 500  # ms of silence between which the backup must take over
+EARLIEST = 200  # ms of silence before which the backup must not take over
+LATEST = 500  # ms of silence by which it must have done so
 SLACK = 1  # ms, so that rounding cannot fail an answer that is exactly on a limit
 
 
@@ -47,6 +48,7 @@ class ReplicaObserver(Observer):
             labels={"ClientRequest": "order {command}", "ClientReply": ("{ok?}confirmed", "rejected")},
         ),
     }
+    unlisted = ("has_taken_over",)
 
     def __init__(self) -> None:
         super().__init__()
@@ -63,6 +65,7 @@ class ReplicaObserver(Observer):
             self._requests.setdefault(sender, []).append(message)
             if self.node.id == "n1" and ("n1", "confirms", message.command) not in self._history:
                 self._waiting[sender] = (message.number, message.command)
+            self._judge_storing(message.command)
         elif sender == "n1":
             self._sign_of_life_ms = self.now_ms
             if isinstance(message, Heartbeat):
@@ -86,6 +89,13 @@ class ReplicaObserver(Observer):
         self._read_state()
         shown = {"role": self._role, "orders": self._orders, "has": in_short(self._orders), "waiting": self._waiting}
         return {**shown, "history": self._history, "sign_of_life_ms": self._sign_of_life_ms}
+
+    def _judge_storing(self, order: Any) -> None:
+        was_missing = order not in self._orders
+        self._read_state()
+        if was_missing and order in self._orders:
+            mistake = f"stores {order!r} at a client's request although it is the backup"
+            self.require(self._role == "primary", "replies", mistake)
 
     def _note_confirmation(self, client: str, number: Any) -> None:
         orders = [request.command for request in self._requests.get(client, ()) if request.number == number]

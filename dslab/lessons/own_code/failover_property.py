@@ -51,7 +51,8 @@ def _history_of_pause(shop: System) -> History:
 
 
 def _examples() -> Iterator[Example]:
-    a, b = ("n1", "confirms", "a"), ("n1", "confirms", "b")
+    a = ("n1", "confirms", "a")
+    b = ("n1", "confirms", "b")
     takeover = ("n2", "takes over", ["a"])
     compare = "Which orders does n1 confirm, and which does n2 have when it takes over?"
     yield Example("n2 takes over after two orders.", ([a, b, takeover],), compare)

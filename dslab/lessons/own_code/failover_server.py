@@ -32,7 +32,7 @@ def orders_are_stored_once(world: World) -> Violation | str | None:
 
 @title("Store, then reply")
 def stored_before_replying(world: World) -> Violation | str | None:
-    """Only a backup acknowledges, and only a primary confirms. It must have the order, and so must n2."""
+    """Only the backup sends Stored. Only a primary takes an order, and it confirms only what it and n2 have."""
     primary, backup = world.servers
     for _, _, order in getattr(primary, "history", ()):
         if order not in backup.orders:
@@ -113,7 +113,8 @@ def _random_case(seed: int) -> Case:
 
 def cases(seed: int = 0) -> list[Case]:
     """Return the prepared runs, and then random ones that depend on the seed."""
-    a, b = _order(110, "a"), _order(130, "b", "c2")
+    a = _order(110, "a")
+    b = _order(130, "b", "c2")
     later = _order(700, "b", "c2")
     crash = at(140, "crash", node="n1")
     pause = [at(140, "pause", node="n1"), _order(150, "b", "c2"), at(1_000, "resume", node="n1")]

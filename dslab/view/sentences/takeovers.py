@@ -299,6 +299,8 @@ class Detectors(SoleTeller):
 
 def _orders(fields: dict[str, Any]) -> list[Any]:
     orders = fields.get("orders")
+    if isinstance(orders, str):  # a student's message may name one order without a list
+        return [orders]
     return orders if isinstance(orders, list) else []
 
 

@@ -37,6 +37,18 @@ def test_a_late_acknowledgement_has_a_case_that_does_not_depend_on_luck():
         verify("failover-server", answer, failover_server.system, cases=[case])
 
 
+def test_a_server_lists_only_what_the_task_or_the_answer_gives_it():
+    trace = simulate(failover_server.system(server()), seed=1, until=100)
+    listed = {name for name in trace.state_at(len(trace) - 1)["n2"] if name.startswith("self.")}
+    assert listed == {"self.orders", "self.waiting"}
+
+
+def test_a_property_that_overlooks_a_violation_is_not_asked_about_its_return():
+    answer = model_property(("in takeovers", "in filter(None, takeovers)"))
+    with pytest.raises(CheckFailed, match="Which line of your function"):
+        PROPERTY.judge(answer)
+
+
 def test_the_model_property_passes():
     assert PROPERTY._passes(model_property())
 

@@ -277,9 +277,10 @@ dslab_failover_property.PROPERTY.judge(backup_has_all, seed=4111)
 # | `Heartbeat()` | n1, n2 | I am running. |
 #
 # 1. n1 sends a heartbeat at least every 100 ms. n2 takes over when it has had none for a time of your choice, between
-#    200 and 500 ms. This also applies if the first heartbeat never arrives.
+#    200 and 500 ms. This also applies if the first heartbeat never arrives. A `Copy` may count as a heartbeat for n2.
 # 2. n1 confirms an order only once both servers have it in `self.orders`, however long that takes.
-# 3. As the backup, n2 stores and acknowledges copies. It ignores clients, or replies with `ok=False`.
+# 3. As the backup, n2 stores and acknowledges copies. It takes no orders from clients: it ignores them, or replies
+#    with `ok=False`.
 # 4. Once it has taken over, n2 stores and confirms orders alone, and never sends `Stored` again.
 # 5. A server stores only orders that clients have placed. It stores none twice, and never removes one.
 #
