@@ -18,7 +18,7 @@ class Routes(Observer):
     """Shows `lookups` as the course's server does, and the `wrong_hop` of a step that sends a wrong reply."""
 
     appearance = {"shown_as": ("hash_ring", "routes")}
-    unlisted = ("ring_size",)
+    unlisted = ("ring_size", "_newest_request", "_waiting_client", "_sent_to_itself")
 
     def __init__(self) -> None:
         super().__init__()
