@@ -8,11 +8,15 @@ from dslab.protocols.paxos import steps_cases as runs
 from dslab.protocols.paxos.cases import _cut
 from dslab.sim.case import Case, at
 
+# The task allows a second between attempts, so each run must leave time for a few slow attempts after its faults.
+_ALONE_MS = 12_000
+_SHORTEST_MS = 3_000
+
 
 def _alone(name: str, story: str, faults: list[dict[str, Any]], acceptors: int = 3) -> Case:
     """Return a case in which p1 sends `Prepare` at 15 ms and `Accept` at 25 ms, and p2 cannot stand in for it."""
     start = [*runs._fast("p1", acceptors), at(2, "crash", "p2"), runs._asks(10, "p1", "v")]
-    return Case(name, f"p2 is down. {story}", [*start, *faults], until=4_000, nodes=acceptors + 2, clients=2)
+    return Case(name, f"p2 is down. {story}", [*start, *faults], until=_ALONE_MS, nodes=acceptors + 2, clients=2)
 
 
 def _replies_take(ms: int, acceptor: str, **link: Any) -> dict[str, Any]:
@@ -28,6 +32,7 @@ _OTHER_VOTE += [at(41, "drop_next", "p1", "a3", type="Accept")] * 6
 _OLD_VOTE = [*_OTHER_VOTE, at(26, "delay_next", "a1", "p1", 500)]
 _OTHER_PROMISE = [*_ASKS_A1_ONCE, *_cut(2, "p1", "a3"), at(21, "mend", "p1", "a2")]
 _HALF = [*_cut(24, "p1", "a3", "a4"), _HEAL]
+_OUTAGE = [*_cut(2, "p1", "a1", "a2", "a3"), at(9_000, "heal")]
 _COPIES = [_replies_take(5, "a1", duplicate=1), _replies_take(20, "a2"), _replies_take(20, "a3")]
 _C2_ASKS = at(60, "request", "w", to="p1", client="c2")
 _RESTART = [at(22, "crash", "p1"), at(23, "restart", "p1"), _C2_ASKS]
@@ -53,5 +58,6 @@ _RUNS = (
     *runs.VALUE[2:],
     runs.ZERO_IS_CHOSEN,
     runs.LOWER_NAME,
+    _alone("outage", "p1 reaches no acceptor for nine seconds, and then all of them.", _OUTAGE),
 )
-CASES = tuple(case._replace(until=max(case.until, 600), question="") for case in _RUNS)
+CASES = tuple(case._replace(until=max(case.until, _SHORTEST_MS), question="") for case in _RUNS)

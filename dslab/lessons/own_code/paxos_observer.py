@@ -23,7 +23,7 @@ class Attempts(Observer):
     """Notes a proposer's ballots and the replies to them, and derives the fields that `paxos.Proposer` shows."""
 
     appearance = {name: getattr(paxos.Proposer, name) for name in ("shown_as", "caption", "tint", "staging")}
-    unlisted = ("acceptors", "quorum")
+    unlisted = ("acceptors", "quorum", "_unanswered", "_decision")
 
     def __init__(self) -> None:
         super().__init__()
@@ -32,6 +32,7 @@ class Attempts(Observer):
         self.values: dict[str, Any] = {}
         self.known: list[tuple[Any, Any]] = []  # every value that it has heard of, after the rank of its ballot
         self.used: set[str] = set()
+        self.highest: Any = None
 
     def started(self) -> None:
         self.ballot: Any = None
@@ -54,11 +55,7 @@ class Attempts(Observer):
     def sent(self, target: str, message: Any) -> None:
         if isinstance(message, paxos.Prepare):
             self.ballot = message.ballot
-            ballot = told(message.ballot)
-            is_own = _rank(message.ballot)[1:] == (self.node.id,)
-            self.require(is_own, "ballots", f"uses {message.ballot!r}, which is not a counter paired with its own name")
-            self.require(ballot not in self.used_before_restart, "ballots", f"uses {ballot} again after its restart")
-            self.used.add(ballot)
+            self._judge_ballot()
         elif isinstance(message, paxos.Accept):
             self._judge_proposal(told(message.ballot), message.value)
             self.known.append((_rank(message.ballot), message.value))
@@ -67,6 +64,19 @@ class Attempts(Observer):
             counts = [len(self.accepts[ballot]) for ballot, value in self.values.items() if value == self.chosen]
             step = f"decides on {self.chosen}, but for any one ballot with that value it has `Accepted`"
             self._require_majority(max(counts, default=0), "decisions", step)
+
+    def _judge_ballot(self) -> None:
+        ballot = told(self.ballot)
+        is_own = _rank(self.ballot)[1:] == (self.node.id,)
+        self.require(is_own, "ballots", f"uses {self.ballot!r}, which is not a counter paired with its own name")
+        self.require(ballot not in self.used_before_restart, "ballots", f"uses {ballot} again after its restart")
+        if ballot in self.used:  # a `Prepare` that is sent again begins no attempt
+            return
+        is_higher = _rank(self.ballot) > _rank(self.highest)
+        self.require(is_higher, "ballots", f"begins {ballot}, although it has already used {told(self.highest)}")
+        self.require(self.chosen is None, "stop", f"begins {ballot}, although it has already decided on {self.chosen}")
+        self.highest = max(self.highest, self.ballot, key=_rank)
+        self.used.add(ballot)
 
     def _require_majority(self, count: int, rule: str, step: str) -> None:
         total = len(self.node.acceptors)
@@ -113,7 +123,7 @@ class Attempts(Observer):
 
 @title("Ballots are used once")
 def ballots_are_used_once(world: World) -> Violation | None:
-    """A ballot contains its proposer's name, is not reused after a restart, and carries only one value."""
+    """A new ballot contains its proposer's name, is higher than its earlier ones, and carries only one value."""
     return broken_rule(world, "ballots")
 
 
@@ -129,4 +139,10 @@ def decisions_are_confirmed(world: World) -> Violation | None:
     return broken_rule(world, "decisions")
 
 
-RULES = (ballots_are_used_once, proposals_follow_promises, decisions_are_confirmed)
+@title("A decision ends the attempts")
+def decision_ends_attempts(world: World) -> Violation | None:
+    """A proposer that has decided does not begin another attempt, which would only outbid the other proposers."""
+    return broken_rule(world, "stop")
+
+
+RULES = (ballots_are_used_once, proposals_follow_promises, decisions_are_confirmed, decision_ends_attempts)

@@ -10,6 +10,7 @@ from dslab.debug.symptoms import safety_symptoms, stall_symptoms
 from dslab.lessons.own_code import paxos as own_paxos
 from dslab.lessons.own_code.paxos_cases import CASES
 from dslab.protocols.paxos import steps_cases
+from dslab.sim import NodeError
 from dslab.view import read
 from dslab.view.tallies import tallies_of
 from tests.sections import section
@@ -47,6 +48,9 @@ WRONG = {
     "picks-again": (BALLOTS, {PHASE_1: 'if self.phase != "idle" and m.ballot == self.ballot:'}),
     "counter-in-memory": (BALLOTS, {'durable = {"attempts": 0}': "attempts = 0"}),
     "resets-counter": (BALLOTS, {IDLE: f"{IDLE}; self.attempts = 0"}),
+    "counts-down": (BALLOTS, {"[self.attempts, self.id]": "[self.attempts + 5 * (self.attempts == 1), self.id]"}),
+    "never-stops": ("A decision ends the attempts", {**OTHER_TIMER, DECIDE: DECIDE}),
+    "gives-up": (ANSWERED, {TIMER: f"if self.attempts < 20: {TIMER}"}),
     "no-name": (BALLOTS, {"[self.attempts, self.id]": "self.attempts"}),
     "name-first": (BALLOTS, {"[self.attempts, self.id]": "[self.id, self.attempts]"}),
     "decides-its-wish": (DECISIONS, {DECIDE: "self.decide(self.wish)"}),
@@ -68,6 +72,8 @@ RIGHT = {
     "model": {},
     "other-timer": OTHER_TIMER,
     "backs-off": {TIMER: 'self.set_timer("propose", between=(100, 100 + 50 * self.attempts))'},
+    "doubles-its-wait": {"(100, 200)": "(100, min(1000, 100 * 2**self.attempts))"},
+    "waits-longest": {"between=(100, 200)": "after=1000"},
     "counts-in-tens": {"self.attempts += 1": "self.attempts += 10"},
     "only-those-that-promised": {
         "acceptors:\n                    self.send": "reports:\n                    self.send"
@@ -241,7 +247,28 @@ def test_junk_in_a_message_is_a_mistake_and_no_crash(junk):
     assert PROPOSALS in [verdict.title for verdict in check_trace(run.trace) if verdict.status == "violated"]
 
 
+def test_without_a_majority_the_lab_blames_the_missing_acceptors_and_not_the_duel():
+    crashes = [at(16, "crash", "a1"), at(16, "crash", "a3")]
+    system = own_paxos.yours(answers()["MyProposer"], None, None)
+    told = words(play(system, *steps_cases.RESTARTED_ACCEPTOR.schedule, *crashes, until=700))
+    assert "All 3 acceptors are down, so p1 cannot reach a majority of the acceptors." in told
+    assert "outbidding" not in told
+
+
+def test_a_proposer_that_inherits_the_courses_is_told_to_restore_its_base_class():
+    with pytest.raises(NodeError, match="MyProposer has the wrong base class"):
+        own_paxos.system(answers(edits={"own_paxos.Proposer": "paxos.Proposer"})["MyProposer"])
+
+
 def test_a_proposer_shows_its_own_attributes():
     trace = play(own_paxos.system(answers()["MyProposer"]), at(10, "request", "v"), until=200).trace
     shown = {name.removeprefix("self.") for name in trace.state_at(len(trace) - 1)["p1"] if name.startswith("self.")}
     assert shown == {"attempts", "ballot", "phase", "reports", "value", "voters", "wish"}
+
+
+def test_the_code_tab_lists_no_bookkeeping_of_the_base_class():
+    system = own_paxos.system(answers()["MyProposer"])
+    recording = record(system, seed=1, schedule=[at(10, "request", "v")], until=200)
+    executions = [execution for execution in recording.executions.values() if execution.node == "p1"]
+    listed = {path[0] for execution in executions for path in execution.after}
+    assert listed == {".attempts", ".ballot", ".phase", ".reports", ".value", ".voters", ".wish"}
