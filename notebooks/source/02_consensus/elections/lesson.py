@@ -239,14 +239,14 @@ dslab_ring.PROPERTY.judge(one_leader, minutes=5)
 # - `self.successor`, the only server to which it may send, as in `self.send(self.successor, Election(7))`.
 # - `self.is_starter`, which is `True` if it starts the election. At least one server does, and the others send nothing
 #   until a message arrives.
-# - `self.set_leader(name)`, which every server must call once it knows the leader, including the leader itself.
+# - `self.set_leader(name)`, which every server, including the leader, must call before the election ends.
 #
-# Numbers travel in `Election(number)` messages, by the rule that you wrote as `pass_on`. A server never passes on a
-# lower number. Once it has sent any number, it does not send its own until it knows the leader.
+# Numbers travel in `Election(number)` messages, and you may call your `pass_on` to choose them. A server never passes
+# on a lower number. Once it has sent any number, it does not send its own until it knows the leader.
 #
 # A server wins when its own number comes back, and then sends the announcement `Elected(number, leader)` with its own
-# number and name. The others learn the leader only from this message, and pass it on unchanged. The winner does not
-# pass on its own number, and sends nothing when its announcement comes back.
+# number and name. The others learn the leader only from this message, and pass it on unchanged until all have it.
+# The winner does not pass on its own number, and sends nothing when its announcement comes back.
 #
 # The checks use rings of two to eight servers, which may pause but never crash. Messages may be slow and overtake each
 # other, but none is lost or duplicated. Don't use timers. Unnecessary messages that these rules allow cost no points,
@@ -347,7 +347,7 @@ dslab.verify("ring-server", RingServer, dslab_ring.checked, cases=dslab_rings, s
 #    still produce two leaders?
 # 3. Press *Start over*. Click any server, choose *Crash*, and watch the election again.
 
-# %% name="election-own-ring" tags=["play"] done=["end then not had('crash')", "did('delay' where source == 'n2' and target == 'n3') then end", "did('crash') then end"] fold=true targets=["*Play*", "*Start over*; n2>n3", "*Start over*"]
+# %% name="election-own-ring" tags=["play"] done=["any(role == 'leader') then end then not had('crash')", "did('delay' where source == 'n2' and target == 'n3') then end", "did('crash') then end"] fold=true targets=["*Play*", "*Start over*; n2>n3", "*Start over*"]
 Lab(own_ring.system(RingServer, yours_or("one_leader", None)), start=5, title="Your own ring")
 
 # %% [markdown] name="election-explain-liveness" tags=["explain"]
