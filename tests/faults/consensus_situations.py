@@ -7,7 +7,7 @@ from .general_situations import link_does
 from .network_claims import NAMES, is_newest, leads, majority, named
 from .truth import Truth
 
-AWAY = r"((?:(?:\d+ of|All) \d+ servers|\w+(?: and \w+)?) (?:is|are) (?:down|paused|offline|unreachable))"
+AWAY = r"((?:(?:\d+ of|All) \d+ (?:servers|acceptors)|\w+(?: and \w+)?) (?:is|are) (?:down|paused|offline|unreachable))"
 OBSTACLE = r"(\w+ is (?:down|paused|offline)|\w+ cannot reach \w+)"
 
 
@@ -71,10 +71,13 @@ def away(t, clause, asker=None):
     }
     words |= {name: "cut off" for name in t.running() if asker and name not in t.reach(asker)}
     fitting = {name for name in words if how in (words[name], "unreachable")}
-    groups = [having(t, "role"), having(t, "promised"), *(members(t, name) for name in t.servers)]
+    noun = who.split()[-1]
+    groups = [having(t, "role"), *(members(t, name) for name in t.servers)]
+    if noun == "acceptors":
+        groups = [having(t, "promised")]
     who = re.sub(r"All (\d+)", r"\1 of \1", who)
     if " of " in who:
-        return any(who == f"{len(fitting & set(group))} of {len(group)} servers" for group in groups)
+        return any(who == f"{len(fitting & set(group))} of {len(group)} {noun}" for group in groups)
     return set(who.split(" and ")) <= fitting
 
 

@@ -59,12 +59,13 @@ class Choices(Teller):
         running = list(filter(scene.is_up, self._latest))
         if not acceptors or not running or self._record.secretive:
             return None
+        # Proposers without a majority outbid each other too, but that is not why nothing is chosen.
+        if all(2 * len({*scene.reach(name)} & {*acceptors}) <= len(acceptors) for name in running):
+            missing = out_of_reach(scene, acceptors, running[0], "acceptors")
+            return f"{missing}, so {running[0]} cannot reach a majority of the acceptors."
         for first, second in self._outbid:
             if first < second and (second, first) in self._outbid and first in running and second in running:
                 return f"{first} and {second} keep outbidding each other, so nothing is chosen."
-        if all(2 * len({*scene.reach(name)} & {*acceptors}) <= len(acceptors) for name in running):
-            return (f"{out_of_reach(scene, acceptors, running[0])}, so {running[0]} cannot reach a majority of the "
-                    "acceptors.")
         return "No ballot has been accepted by a majority yet."
 
 

@@ -130,7 +130,7 @@ class Leaders(Teller):
         return f"{why}, and there is no leader." if why else "There is no leader."
 
 
-def out_of_reach(scene: Scene, among: list[str], asker: str | None = None) -> str:
+def out_of_reach(scene: Scene, among: list[str], asker: str | None = None, noun: str = "servers") -> str:
     """Says which of these servers do not run, or cannot talk with `asker`, as in "3 of 5 are down"; "" if none."""
     reached = set(scene.reach(asker) if asker else filter(scene.is_up, among))
     names = [name for name in among if name not in reached]
@@ -139,9 +139,9 @@ def out_of_reach(scene: Scene, among: list[str], asker: str | None = None) -> st
     words = {"crashed": "down", "paused": "paused", "absent": "offline", "up": "unreachable"}
     conditions = {words[scene.nodes[name].status] for name in names}
     how = conditions.pop() if len(conditions) == 1 else "unreachable"
-    who = listed(names) if len(names) <= 2 else f"{len(names)} of {len(among)} servers"
+    who = listed(names) if len(names) <= 2 else f"{len(names)} of {len(among)} {noun}"
     if len(names) == len(among) > 2:
-        who = f"All {len(among)} servers"
+        who = f"All {len(among)} {noun}"
     return f"{who} {'are' if names[1:] else 'is'} {how}"
 
 

@@ -208,7 +208,7 @@ export function createNodePopover(ctx) {
   function nodeLineWords(node) {
     const view = nodeView(node, frame, store.trace, spec, store.asking);
     const side = frame.groups?.find((group) => group.includes(node.id));
-    const role = view.term !== null && !node.hasOwnWords && node.status === "up" ? `${view.lineKind === "stranded" ? view.role : view.line} ${node.fields.role === "leader" ? "of" : "in"} ${"term" in node.fields ? "term" : "view"} ${view.term}` : view.line;
+    const role = view.term !== null && !node.hasOwnWords && node.status === "up" ? `${view.lineKind === "stranded" ? view.role : view.line} ${node.fields.role === "leader" ? "of" : "in"} ${view.era} ${view.term}` : view.line;
     return [role, side && `on the side containing ${side.join(" ")}`].filter(Boolean).join(", ");
   }
 
