@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from dslab.sim import Node
+from dslab.sim.observer import unlisted_attributes
 
 from .recording import Step, Write
 from .watchpoints import Path, Snapshot, Snapshots, changes
@@ -37,7 +38,8 @@ class State:
     def summary(self) -> tuple[dict[Path, str], tuple[Path, ...]]:
         """Returns the text of each attribute, and the attributes whose object another one holds too."""
         if self._summary is None:
-            attributes = dict(self.root.attributes())
+            unlisted = {f".{name}" for name in unlisted_attributes(type(self._node))}
+            attributes = {path: part for path, part in self.root.attributes() if path[0] not in unlisted}
             held = [key for part in attributes.values() for key in part.mutables]
             shared = []
             if len(set(held)) < len(held):

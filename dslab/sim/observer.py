@@ -85,10 +85,12 @@ def observed(answer: Any, observer: type[Observer]) -> type[Node]:
     """Return a class that behaves like `answer`, and whose nodes each get an observer.
 
     Raises:
-        NodeError: `answer` is not a node class, or has its own `shows`.
+        NodeError: `answer` is not a node class, or has a `shows`, whether its own or inherited.
     """
     if not (isinstance(answer, type) and issubclass(answer, Node)):
         raise NodeError("the answer must be a class: leave the cell's original `class` line unchanged")
+    if answer.shows is not None and "shows" not in vars(answer):
+        raise NodeError(f"{answer.__name__} has the wrong base class: leave the cell's original `class` line unchanged")
     if answer.shows is not None:
         raise NodeError(f"delete `shows` from {answer.__name__}, because this lab shows all of your attributes anyway")
     declarations = dict(observer.appearance)
@@ -104,6 +106,11 @@ def observed(answer: Any, observer: type[Observer]) -> type[Node]:
 def is_observed(node_class: type) -> bool:
     """Tell whether `observed` has made this class or one of its bases."""
     return hasattr(node_class, "_observer")
+
+
+def unlisted_attributes(node_class: Any) -> tuple[str, ...]:
+    """Return the attributes that the course keeps in the nodes of an observed class, and that labs do not list."""
+    return node_class._observer.unlisted if is_observed(node_class) else ()
 
 
 class Observers:
