@@ -4,23 +4,21 @@ from __future__ import annotations
 
 from collections import deque
 from contextlib import suppress
-from enum import Enum
 from functools import lru_cache
-from textwrap import shorten
 from typing import Any
 
 from dslab.protocols.kv_store import COMMANDS, parse
+from dslab.protocols.kv_store.any_raft import described, remedy, role_name, term_of, texts_in, without_placeholder
 from dslab.sim import Network, Node, NodeError, System, message
 from dslab.sim.commands import Commands, as_task
 from dslab.sim.message import plain
 from dslab.sim.shown_as import attributes_of
 from dslab.sim.snapshot import keep
-from dslab.sim.values import ATOMS, HelperError, parts
+from dslab.sim.values import HelperError
 
 from .properties import ALWAYS, WITHOUT_VOTE_RULES
 
 NAMED = ("role", "term", "voted_for", "log", "commit_index")
-ROLES = ("follower", "candidate", "leader", "pre-candidate")
 SHOWN_AS = ("election", "log")
 # What the Raft view also draws, if the class shows it in this form.
 OPTIONAL = (("leader", str), ("last_applied", int), ("store", dict), ("next_index", dict), ("match_index", dict))
@@ -116,15 +114,15 @@ def _as_shown(node: Any, names: tuple[str, ...] = ()) -> dict[str, Any]:
     shown = {name: getattr(node, name) for name in names or node.shows}
     for name in ("term", "commit_index"):
         if type(shown[name]) is not int or shown[name] < 0:
-            raise NodeError(f"`{name}` must be a whole number that starts at 0, not {_described(shown[name])}. "
-                            + _remedy(name, f"self.my_{name} + 1" if shown[name] == -1 else "..."))
+            raise NodeError(f"`{name}` must be a whole number that starts at 0, not {described(shown[name])}. "
+                            + remedy(name, f"self.my_{name} + 1" if shown[name] == -1 else "..."))
     if (vote := shown["voted_for"]) is not None and vote != node.id and vote not in node.peers:
-        raise NodeError(f"`voted_for` must be None or the name of a server, not {_described(vote)}. "
-                        + _remedy("voted_for", "..."))
+        raise NodeError(f"`voted_for` must be None or the name of a server, not {described(vote)}. "
+                        + remedy("voted_for", "..."))
     for name, kind in OPTIONAL:
         if name in shown and not isinstance(shown[name], kind):
             shown[name] = None
-    shown["role"], shown["log"] = _role(shown["role"]), _log(node, shown["log"])
+    shown["role"], shown["log"] = role_name(shown["role"]), _log(node, shown["log"])
     if shown["log"] and shown["log"][-1].term > shown["term"]:
         raise NodeError(f"`log` ends with an entry of term {shown['log'][-1].term} while `term` is {shown['term']}: "
                         "adopt a newer term before storing its entries, preserve `term` across restarts, and begin a "
@@ -132,55 +130,21 @@ def _as_shown(node: Any, names: tuple[str, ...] = ()) -> dict[str, Any]:
     return shown
 
 
-def _described(value: Any) -> str:
-    is_plain = type(value) in ATOMS or isinstance(value, (Enum, tuple, list, dict))
-    return shorten(repr(value), 60) if is_plain else f"an object of class {type(value).__name__}"
-
-
-def _remedy(name: str, expression: str) -> str:
-    return (f"To keep your own representation, call it `my_{name}` and expose it through a property in your class, "
-            f"such as `{name} = property(lambda self: {expression})`")
-
-
-def _role(role: Any) -> str:
-    if type(role) is str and role in ROLES:
-        return role
-    for word in (role.name, role.value) if isinstance(role, Enum) else (role,):
-        if not isinstance(word, str) and parts(word) is None:       # the grader can't read a helper's text
-            continue
-        for known in ROLES:
-            if "".join(filter(str.isalpha, str(word).lower())) == known.replace("-", ""):
-                return known
-    raise NodeError(f'`role` must be "follower", "candidate", "leader" or "pre-candidate", not {_described(role)}. '
-                    + _remedy("role", "self.my_role.name"))
-
-
 def _log(node: Any, log: Any) -> list[Entry]:
     if not isinstance(log, (list, tuple, deque)):
-        raise NodeError(f"`log` must be a list of entries, not {_described(log)}. "
-                        + _remedy("log", "list(self.my_log.values())" if isinstance(log, dict) else
+        raise NodeError(f"`log` must be a list of entries, not {described(log)}. "
+                        + remedy("log", "list(self.my_log.values())" if isinstance(log, dict) else
                                   "self.my_log.entries"))
     log = list(log)
     before, entries = vars(node).get("_log_as_shown", ([], []))
     if log != before:
-        has_placeholder = bool(log) and (log[0] is None or _term(log[0]) <= 0)
-        entries = [_entry(one) for one in log[has_placeholder:]]
+        entries = [_entry(one) for one in without_placeholder(log)]
         vars(node)["_log_as_shown"] = keep(log, before), entries
     return entries
 
 
-def _term(entry: Any) -> int:
-    term = entry.get("term") if isinstance(entry, dict) else getattr(entry, "term", None)
-    if term is None and isinstance(entry, (tuple, list)) and entry:
-        term = entry[0]
-    if type(term) is not int:
-        raise NodeError('each entry in `log` must have a whole number as its `term` field, its "term" key or its first '
-                        f"item, but one entry is {_described(entry)}")
-    return term
-
-
 def _entry(entry: Any) -> Entry:
-    if (term := _term(entry)) < 1:
+    if (term := term_of(entry)) < 1:
         raise NodeError(f"only a placeholder at the start of `log` may have term {term}, since the first election is "
                         "for term 1")
     texts = texts_in(entry)
@@ -192,11 +156,3 @@ def _entry(entry: Any) -> Entry:
 @lru_cache(maxsize=1024)
 def _is_write(text: str) -> bool:
     return parse(text).do != "get"
-
-
-def texts_in(value: Any) -> list[str]:
-    """All texts in an entry or a message, however deep they lie."""
-    if type(value) is str:
-        return [value]
-    inner = value.values() if isinstance(value, dict) else parts(value) or ()
-    return [text for part in inner if type(part) is not int for text in texts_in(part)]

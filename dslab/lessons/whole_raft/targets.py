@@ -8,7 +8,6 @@ from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
-from .cluster import texts_in
 from .steering import Run
 
 WRITES, EVERY_MS = 20, 100
