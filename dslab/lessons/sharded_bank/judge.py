@@ -1,0 +1,184 @@
+"""The checks of the sharded bank. They know no design, and demand only the following.
+
+In every step:
+
+- The results are strictly serializable: one bank could have given them by running each request once, at some moment
+  between its start and its reply. A payment returns True or False, a read the list of balances, and a move "ok". A
+  payment may name one account twice, a read names one or more accounts, and a move may name the shard's present group.
+- Every request is answered within 5,000 ms after it was sent or the last fault ended, whichever is later.
+- A client first asks the group in which its command's first shard began, even if that shard has moved.
+
+The steps, of which the first three contain no `move`:
+
+    transfers       There are no faults, but requests overlap.
+    messages        Any message, including a client's or a reply, is lost, is late or arrives twice; also several.
+    leaders         A leader is replaced, also together with lost or repeated messages. A group may have no leader for
+                    6,000 ms.
+    moves           Shards move during payments and back again, with faults of both kinds.
+    old leader      A replaced leader of A or B still hears everything and runs handlers, but commits nothing.
+    independence    A group goes down for good, 5,000 ms after any earlier request. A request must still be answered if
+                    its shards are in running groups and no waiting request uses them. A shard stays in its group until
+                    a `move` takes it elsewhere.
+    size            The snapshots may hold at most 20 more values after 180 requests than after 24. Every key, item and
+                    container counts as a value, and so does every 20 characters of a long text or number.
+    mixed           Random requests meet several faults of both kinds.
+    raft            Each group consists of three Raft servers, whose leaders crash or are cut off from their followers.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from functools import partial
+from random import Random
+from typing import Any, NamedTuple
+
+from dslab.check.exercises.answers import not_answered
+from dslab.check.exercises.error_text import sentence
+from dslab.check.exercises.feedback import wrong_answer
+from dslab.check.exercises.outcome import CheckOutcome, right_answer
+from dslab.check.exercises.printed import Printed, held_back
+from dslab.check.grading_mode import is_grading, is_hidden_check
+from dslab.check.random_search.display import Progress, progress_line
+from dslab.check.shrink import shortest_list
+from dslab.check.steering import Shortening
+from dslab.protocols import kv_store
+from dslab.sim import BudgetError, DslabError, Node, System
+from dslab.sim.feedback import Fact
+from dslab.sim.values import parts
+from dslab.widgets.checks.report import reporting
+
+from .cards import explain
+from .faults import rank_messages
+from .group import GROUPS, OLD
+from .play import BankRun, Script, has_lasting_outage, play
+from .rules import bank
+from .steps import Step, all_steps
+
+MINUTES = 600
+MOST_GROWTH = 20  # values
+CHARACTERS_PER_VALUE = 20
+MOST_PAIRS = 200  # runs of one step
+SHORTENING_RUNS = 60
+OWN_RAFT = (
+    "Your bank passes this step on the course's Raft, and fails only on yours. Either your Raft has a mistake, or its "
+    "timing exposes one in your bank. Grading always uses the course's Raft."
+)
+
+
+class _Check(NamedTuple):
+    """Plays the runs of one check, and raises the failure of the first that goes wrong."""
+
+    name: str
+    seed: int
+    printed: Printed
+    show: Progress
+
+    def judge(self, system: System, scripts: Sequence[Script], *remarks: Fact) -> Iterator[BankRun]:
+        for place, script in enumerate(scripts, start=1):
+            self.show(f"Checking run {place} of {len(scripts)} ...")
+            self.printed.begin()
+            run = play(system, script, self.seed)
+            if run.flaw:
+                self.show("A run has failed. Looking for a shorter one ...")
+                raise explain(self.name, self._shorten(run), *remarks)
+            yield run
+
+    def _shorten(self, run: BankRun) -> BankRun:
+        # During an outage, leaving out a move could make a request depend on the group that is down.
+        if is_hidden_check() or has_lasting_outage(run.script) or isinstance(run.error, BudgetError):
+            return run
+        search = Shortening(run, lambda found: (found.flaw, type(found.error)), self.printed)
+
+        def attempt(script: Script) -> BankRun | None:
+            return search.attempt(partial(play, run.system, script, self.seed))
+
+        return shortest_list(run.script, run, attempt, attempts=SHORTENING_RUNS)[1]
+
+    def sweep(self, system: System, step: Step, dice: Random, *remarks: Fact) -> int:
+        """Play all of a step, and return the number of runs."""
+        singles: list[Script] = []
+        pairs: list[Script] = []
+        for run in self.judge(system, step.swept):
+            audit_us = run.trace.history[-1]["invoked_us"]
+            sent = rank_messages(message for message in run.trace.messages if message.sent_us < audit_us)
+            singles += [[*run.script, *faults] for find in step.singles for faults in find(sent, dice)]
+            pairs += [[*run.script, *faults] for find in step.pairs for faults in find(sent, dice)]
+        scripts = [*step.stories, *singles, *dice.sample(pairs, min(MOST_PAIRS, len(pairs)))]
+        return len(step.swept) + sum(1 for _ in self.judge(system, scripts, *remarks))
+
+
+def _count_values(value: Any) -> int:
+    inner = parts(value)
+    if inner is None:
+        return 1 + len(str(value)) // CHARACTERS_PER_VALUE
+    return 1 + sum(map(_count_values, inner))
+
+
+def _snapshot_sizes(run: BankRun) -> Counter[str]:
+    """Count the values in each replicated attribute at the end of a run, over all groups."""
+    end = run.trace.state_at(len(run.trace) - 1)
+    sizes: Counter[str] = Counter()
+    for group in GROUPS:
+        sizes.update({attribute: _count_values(value) for attribute, value in end[group]["group_state"].items()})
+    return sizes
+
+
+def _compare_sizes(name: str, short: BankRun, long: BankRun) -> str:
+    before, after = _snapshot_sizes(short), _snapshot_sizes(long)
+    sizes = (
+        f"snapshots hold {before.total():,} values after {len(short.script)} requests, "
+        f"and {after.total():,} after {len(long.script)}."
+    )
+    if after.total() <= before.total() + MOST_GROWTH:
+        return f"The {sizes}"
+    [(attribute, _)] = (after - before).most_common(1)
+    raise wrong_answer(
+        name,
+        f"your {sizes}",
+        ("Expected", f"They grow by at most {MOST_GROWTH} values."),
+        ("Grows most", f"`{attribute}`, from {before[attribute]:,} to {after[attribute]:,} values"),
+        question=f"When does a group know that nobody will ask about an entry of `{attribute}` again?",
+    )
+
+
+def check_step(name: str, server: Any, step: str, *, seed: int = 1, raft: type[Node] | None = None) -> CheckOutcome:
+    """Checks your bank in the runs of one step.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
+
+    Args:
+        name: the exercise's id.
+        server: the result of `as_node` for your class.
+        step: the name of the step, such as "transfers".
+        seed: determines the timing of the runs, and which pairs of faults are tried.
+        raft: your own Raft class. The step "raft" uses it after the course's Raft, except during grading.
+
+    Returns:
+        A message that the answer is right, or that the exercise is not answered yet.
+
+    Raises:
+        CheckFailed: a run goes wrong. During grading, a missing answer fails too.
+    """
+    dice = Random(f"bank/{seed}")
+    plan = all_steps(dice)[step]
+    try:
+        with progress_line(not is_grading()) as show, held_back() as printed:
+            check = _Check(name, seed, printed, show)
+            if step == "size":
+                return right_answer(name, _compare_sizes(name, *check.judge(bank(server), plan.stories)))
+            course_raft = kv_store.Server if step == "raft" else None
+            old_leaders = OLD if step == "old leader" else [None]
+            runs = sum(check.sweep(bank(server, raft=course_raft, old=old), plan, dice) for old in old_leaders)
+            where = ""
+            if course_raft and raft and not is_grading():
+                runs += check.sweep(bank(server, raft=raft), plan, dice, ("Which Raft", OWN_RAFT))
+                where = " on the course's Raft and yours"
+    except NotImplementedError:
+        return not_answered(name, MINUTES)
+    except DslabError as error:
+        raise wrong_answer(name, sentence(error)) from None
+    return right_answer(name, f"In {runs:,} runs{where}, all results were strictly serializable and arrived in time.")
+
+
+judge_step = reporting(check_step)

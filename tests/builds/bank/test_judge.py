@@ -1,0 +1,145 @@
+"""The checks of `sharded-bank` pass two different designs, catch the classic mistakes, and explain them."""
+
+from contextlib import nullcontext
+
+import pytest
+
+from dslab import CheckFailed, check_trace, failed_lab, simulate
+from dslab.check.exercises.outcome import Status
+from dslab.check.grading_mode import GRADING, HIDDEN_CHECK
+from dslab.lessons.sharded_bank import judge
+from dslab.lessons.sharded_bank.cards import possible_results
+from dslab.lessons.sharded_bank.judge import check_step, judge_step
+from dslab.protocols import kv_store
+from tests.builds.bank.bugs import BUGS, PAIR_BUGS, RIGHT, load
+
+STEPS = ("transfers", "messages", "leaders", "moves", "old leader", "independence", "size", "mixed", "raft")
+ONE_HANDLER = """
+from dslab.lessons.sharded_bank.group import Group, as_node
+
+class Bank(Group):
+    def on_client_request(self, sender, m):
+        {}
+
+Server = as_node(Bank)
+"""
+
+
+class SilentRaft(kv_store.Server):
+    def on_client_request(self, sender, m):
+        pass
+
+
+def failure_of(name):
+    bug = (BUGS | PAIR_BUGS)[name]
+    with pytest.raises(CheckFailed) as caught:
+        judge_step("bank", load(bug.text()), bug.step)
+    return caught.value
+
+
+def opening_event():
+    lab = failed_lab()
+    assert lab.spec["picture"] == "Lanes"
+    return lab.trace().events[lab.spec["failure"]["event"]]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("step", STEPS)
+@pytest.mark.parametrize("design", RIGHT)
+def test_a_right_design_passes(design, step):
+    assert check_step("bank", load(RIGHT[design]), step).is_right
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", BUGS | PAIR_BUGS)
+def test_a_mistake_fails_its_step(name, monkeypatch):
+    monkeypatch.setenv(HIDDEN_CHECK, "1")
+    bug = (BUGS | PAIR_BUGS)[name]
+    with pytest.raises(CheckFailed) as caught:
+        check_step("bank", load(bug.text()), bug.step)
+    assert caught.value.question
+    # Any other exception would mean that the edit is broken, and not that the check has found the mistake.
+    assert (caught.value.error is not None) == (name == "lock taken outside the log")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", PAIR_BUGS)
+def test_a_mistake_that_needs_two_faults_survives_every_single_fault(name, monkeypatch):
+    monkeypatch.setattr(judge, "MOST_PAIRS", 0)
+    assert check_step("bank", load(PAIR_BUGS[name].text()), PAIR_BUGS[name].step).is_right
+
+
+@pytest.mark.parametrize("step", STEPS)
+def test_a_stub_is_not_answered(step):
+    stub = load(ONE_HANDLER.format("raise NotImplementedError"))
+    assert check_step("bank", stub, step).status is Status.UNANSWERED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("step", STEPS)
+def test_an_answer_that_does_nothing_fails(step, monkeypatch):
+    monkeypatch.setenv(HIDDEN_CHECK, "1")
+    with pytest.raises(CheckFailed, match="still has no result"):
+        check_step("bank", load(ONE_HANDLER.format("pass")), step)
+
+
+def request(client, command, invoked, completed, result):
+    return {"client": client, "command": command, "invoked": invoked, "completed": completed, "result": result}
+
+
+@pytest.mark.parametrize(
+    ("payment_ends", "command", "possible"),
+    [
+        (2, "read x1 y1", [[40, 160]]),
+        (9, "read x1 y1", [[40, 160], [100, 100]]),
+        (2, "pay x1 z1 50", [False]),
+        (9, "pay x1 z1 50", [True, False]),
+        (2, "move x B", ["ok"]),
+    ],
+)
+def test_a_payment_that_overlaps_a_request_makes_two_results_possible(payment_ends, command, possible):
+    wrong = request("c2", command, 3, 4, None)
+    assert possible_results([request("c1", "pay x1 y1 60", 1, payment_ends, True), wrong], wrong) == possible
+
+
+@pytest.mark.slow
+def test_the_card_names_the_possible_result_and_the_lab_opens_at_the_fault():
+    failed = failure_of("locks lost at a leader change")
+    assert "only [40, 160] was possible" in failed.expected
+    assert opening_event().kind == "crash"
+    case = failed.case
+    replay = simulate(failed.system, seed=case.seed, schedule=case.schedule, until=case.until)
+    assert check_trace(replay)[0].event == failed.verdict.event
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["reads take no locks", "waits for locks in any order (deadlock)"])
+def test_without_a_fault_the_lab_opens_at_the_request_that_goes_wrong(name):
+    failed = failure_of(name)
+    event = opening_event()
+    assert event.kind == "invoke"
+    assert f"`{event.detail['command']}`" in failed.headline
+
+
+@pytest.mark.slow
+def test_a_failure_on_raft_gives_the_states_in_text():
+    failed = failure_of("apply is not deterministic")
+    assert failed.system is None
+    assert "locks = " in failed.plain_text()
+
+
+@pytest.mark.slow
+def test_a_failure_on_the_students_raft_alone_says_so_and_costs_no_points(monkeypatch):
+    server = load(RIGHT["model"])
+    with pytest.raises(CheckFailed) as caught:
+        check_step("bank", server, "raft", raft=SilentRaft)
+    assert ("Which Raft", judge.OWN_RAFT) in caught.value.details
+    monkeypatch.setenv(GRADING, "1")
+    assert check_step("bank", server, "raft", raft=SilentRaft).is_right
+
+
+def test_a_check_shows_its_progress(monkeypatch):
+    lines = []
+    monkeypatch.setattr(judge, "progress_line", lambda _: nullcontext(lines.append))
+    check_step("bank", load(RIGHT["chain"]), "independence")
+    assert lines[-1] == "Checking run 8 of 8 ..."
