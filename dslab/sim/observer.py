@@ -116,17 +116,15 @@ def unlisted_attributes(node_class: Any) -> tuple[str, ...]:
 class Observers:
     """The observers of one run, by node."""
 
-    def __init__(self, classes: dict[str, Any], records: Records) -> None:
+    def __init__(self, classes: dict[str, Any]) -> None:
         self.by_node: dict[str, Observer] = {name: cls._observer() for name, cls in classes.items() if is_observed(cls)}
-        self._records = records
         self._events_read = 0
         self._messages_read = 0
 
-    def fields_after_step(self, name: str, node: Node) -> dict[str, Any]:
+    def fields_after_step(self, name: str, node: Node, records: Records) -> dict[str, Any]:
         """Tell a node's observer what the node has just done, and return what the trace records of it."""
         observer = self.by_node[name]
         observer.node = node
-        records = self._records
         # Whatever is unread and concerns an observed node belongs to this step, because each of its steps ends here.
         for number in range(self._events_read, len(records.events)):
             event = records.event_at(number)
