@@ -8,6 +8,7 @@ from tests.lessons.own_code.chord_designs import RIGHT, WRONG, ring
 from tests.truth.attested import Claims, check_tellers, play, sent
 from tests.truth.replica_words import NAMES, is_obstacle, me, names, sent_so_far, told
 
+TELLERS = ["sentences/routes.py"]
 CLAIMS = Claims()
 claim = CLAIMS.of
 PLACES = {f"n{index + 1}": position for index, position in enumerate(POSITIONS[10])}
@@ -80,7 +81,7 @@ def test_every_attested_sentence_is_true():
         runs += [play(system, *LOOKUP, until=600), play(system, *LATE, until=600)]
     for fault in (at(58, "crash", node="n10"), at(58, "partition", groups=[["n1", "n2"]]), at(58, "pause", node="n5")):
         runs.append(play(ring([]), *LOOKUP, fault, until=900))
-    check_tellers(["sentences/routes.py"], runs, CLAIMS)
+    check_tellers(TELLERS, runs, CLAIMS)
 
 
 def test_each_query_to_a_dead_server_gets_a_sentence():

@@ -10,7 +10,7 @@ from dslab.sim.wording import listed
 
 from ..scene import STATUS, NodeScene
 from ..words import Kind, Said, attest, counted, say, shorten, unaware
-from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, pairs_in, positions_of, stored_of
+from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, positions_of, stored_of
 from .teller import Facts, turning
 
 MOST_DETOURS = 4    # in a chapter; a lookup in a partition can meet a silent server at every hop
@@ -188,21 +188,6 @@ class Lookups(Rings):
         if "names" in fields and not newly_named.issuperset(asked):
             return f"{teller} has replied."
         return f"{teller} suggested {'them' if len(asked) > 1 else 'it'}."
-
-    def _rule_of_hop(self, chooser: str, asked: str, key: int, silent: list[str]) -> tuple[str, ...]:
-        """Gives Chord's rule for a hop if the chooser's tables bear it out, and otherwise nothing."""
-        fields = self.scene.nodes[chooser].fields
-        fingers = names_in([name for _, name in pairs_in(fields.get("fingers"))])
-        known = dict.fromkeys([*fingers, *names_in(fields.get("successors"))])
-        ways = {name: far for name in known if (far := self._far(name, key))}
-        if asked not in ways or ways[asked] >= (self._far(chooser, key) or 0):
-            return ()
-        nearer = [name for name in ways if ways[name] < ways[asked]]
-        if not nearer:
-            return (f"Of the servers that {chooser} knows, {asked} is the last before the key.",)
-        if set(nearer) <= set(silent):
-            return (f"With {listed(nearer)} silent, {asked} is the last server before the key that {chooser} knows.",)
-        return ()
 
     def _why_found(self, event: Event, node: NodeScene, search: Search, lookup: dict[str, Any],
                    silent: list[str]) -> str:

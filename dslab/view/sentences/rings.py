@@ -199,6 +199,21 @@ class Rings(Teller):
 
     # ---- keys
 
+    def _rule_of_hop(self, chooser: str, asked: str, key: int, silent: list[str]) -> tuple[str, ...]:
+        """Gives Chord's rule for a hop if the chooser's tables bear it out, and otherwise nothing."""
+        fields = self.scene.nodes[chooser].fields
+        fingers = names_in([name for _, name in pairs_in(fields.get("fingers"))])
+        known = dict.fromkeys([*fingers, *names_in(fields.get("successors"))])
+        ways = {name: far for name in known if (far := self._far(name, key))}
+        if asked not in ways or ways[asked] >= (self._far(chooser, key) or 0):
+            return ()
+        nearer = [name for name in ways if ways[name] < ways[asked]]
+        if not nearer:
+            return (f"Of the servers that {chooser} knows, {asked} is the last before the key.",)
+        if set(nearer) <= set(silent):
+            return (f"With {listed(nearer)} silent, {asked} is the last server before the key that {chooser} knows.",)
+        return ()
+
     def _membership(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         self.held.update(dict.fromkeys(numbers_in(old.get("keys")), node.id))
         if node.fields.get("tokens"):

@@ -8,15 +8,14 @@ from dslab.sim import Event, MessageRecord
 
 from ..scene import NodeScene
 from ..words import Kind, Said, attest
-from .lookups import Lookups
-from .rings import lookups_of
+from .rings import Rings, lookups_of
 from .teller import turning
 from .witness import tell_bare_facts
 
 MOST_QUERIES = 12  # in a chapter, since a wrong lookup may never end
 
 
-class Routes(Lookups):
+class Routes(Rings):
     """Tells each query and the result, from the `lookups` that an observer derives."""
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
