@@ -239,7 +239,7 @@ def backup_has_all(history):
 # %% name="failover-property-mutant-stops" tags=["mutant"] property="Does it matter when"
 def backup_has_all(history):
     """Stops reading at the takeover."""
-    for place, (server, action, value) in enumerate(history):
+    for place, (_, action, value) in enumerate(history):
         if action == "takes over" and any(entry[2] not in value for entry in history[:place]):
             return "an order is lost"
 
@@ -270,7 +270,7 @@ dslab_failover_property.PROPERTY.judge(backup_has_all, seed=4111)
 #
 # | message | from, to | meaning |
 # |---|---|---|
-# | `ClientRequest(number, command)` | client, server | `command` is an order, such as `"a"`. Different orders have different names. |
+# | `ClientRequest(number, command)` | client, server | `command` is an order's unique name, such as `"a"`. |
 # | `ClientReply(number, ok=True)` | server, client | The order in request `number` is confirmed. |
 # | `Copy(orders)` | n1, n2 | Store this list of orders. |
 # | `Stored(orders)` | n2, n1 | I have stored this list of orders. |
