@@ -18,7 +18,7 @@ from dslab.widgets.checks import hints
 from tests.benchmarks import pointing
 
 pytestmark = pytest.mark.slow
-SAMPLE = {"raft-vote", "paxos-value", "remember-replies"}  # of CI's default run: two functions and a class
+SAMPLE = {"paxos-value", "remember-replies"}  # of CI's default run: a function and a class
 # Checks with real servers have no simulated run, and the two whole builds have tests/debug/test_try_again.py.
 SOURCES = [*pointing.LESSONS, *sorted(pointing.SOURCE.glob("00*.py")), *sorted(pointing.SOURCE.glob("workshops/*.py"))]
 EXERCISES = [

@@ -25,6 +25,7 @@ BEYOND_THE_TASK = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", RIGHT)
 def test_a_right_design_passes_both_checks(name, capsys):
     names = notebook(RIGHT[name])
@@ -33,6 +34,7 @@ def test_a_right_design_passes_both_checks(name, capsys):
     assert capsys.readouterr().out.count("chord-lookup: right") == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", WRONG)
 def test_the_visible_check_refuses_a_wrong_design(name):
     reason, design = WRONG[name]
