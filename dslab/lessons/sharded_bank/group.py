@@ -10,12 +10,13 @@ import marshal
 from ast import literal_eval
 from collections.abc import Callable
 from functools import lru_cache
-from inspect import getmembers, isfunction
+from inspect import getmembers, isfunction, signature
 from typing import Any
 
 from dslab.sim import ClientReply, Message, Node, NodeError
 from dslab.sim.snapshot import keep
 from dslab.sim.values import REMEDY, HelperError, own
+from dslab.sim.wording import count
 
 GROUPS = ("A", "B", "C")  # a server's name begins with its group's
 OLD = ("A0", "B0")  # leaders that have been replaced, but do not know it
@@ -117,13 +118,12 @@ class GroupNode(Node):
         except KeyError as error:
             raise NodeError(f"`replicated` names {error}, which `{method}` leaves unset: give it a value") from None
         except HelperError as error:
-            raise NodeError(f"`{method}` leaves a {error.kind} in a replicated attribute; {REMEDY}") from None
+            raise NodeError(f"`{method}` leaves an object of class {error.kind} in the snapshot; {REMEDY}") from None
         self.group_summary = str(self._group.describe())
 
     def propose(self, kind: str, values: tuple[Any, ...]) -> None:
         """Notes a record for the host, as text, so that it shares nothing with the caller."""
-        if not hasattr(self._group, f"apply_{kind}"):
-            raise NodeError(f"`self.log({kind!r}, ...)` needs a method `apply_{kind}` that takes the record's values")
+        _check_apply_method(type(self._group), str(kind), len(values))
         record = repr((kind, *values))
         try:
             _read_record(record)
@@ -153,6 +153,19 @@ class GroupNode(Node):
 
 
 _read_record = lru_cache(maxsize=4096)(literal_eval)  # most runs of a check repeat the same records
+
+
+@lru_cache(maxsize=256)
+def _check_apply_method(logic: type, kind: str, values: int) -> None:
+    """Refuses a record while the line that logs it can still be named."""
+    call = f"`self.log({kind!r}, ...)`"
+    if not hasattr(logic, f"apply_{kind}"):
+        raise NodeError(f"{call} needs a method `apply_{kind}` that takes the record's values")
+    method = signature(getattr(object.__new__(logic), f"apply_{kind}"))
+    try:
+        method.bind(*range(values))
+    except TypeError:
+        raise NodeError(f"{call} passes {count(values, 'value')}, which does not fit `apply_{kind}{method}`") from None
 
 
 def _copy(state: dict[str, Any]) -> Any:

@@ -45,7 +45,7 @@ def source(notebook: str | Path) -> str:
     """
     _restarting(Path(notebook))
     parts = []
-    for cell in _cells(Path(notebook)):
+    for cell in code_cells(Path(notebook)):
         text = "".join(cell.get("source", ""))
         if _is_whole(cell):
             parts.append(text)
@@ -55,7 +55,8 @@ def source(notebook: str | Path) -> str:
     return "\n\n\n".join(parts) + "\n"
 
 
-def _cells(path: Path) -> list[dict[str, Any]]:
+def code_cells(path: Path) -> list[dict[str, Any]]:
+    """Returns the code cells of a saved notebook."""
     try:
         return [cell for cell in json.loads(path.read_text("utf-8"))["cells"] if cell["cell_type"] == "code"]
     except (OSError, ValueError, KeyError, TypeError):
@@ -68,19 +69,25 @@ def _is_whole(cell: dict[str, Any]) -> bool:
 
 def _restarting(path: Path) -> type[Skeleton]:
     names: dict[str, Any] = {"__name__": MODULE}
-    for cell in _cells(path):
-        _run(cell, names, path)
+    for cell in code_cells(path):
+        run_cell(cell, names, path)
     found = names.get("Restarting")
     if not (isinstance(found, type) and issubclass(found, Skeleton) and found.__module__ == MODULE):
         raise DslabError(f"{path} does not define a Raft class called `Restarting`. Write it there and save the "
                          "notebook.")
-    for name in dir(found):
-        if "NotImplementedError" in getattr(getattr(getattr(found, name), "__code__", None), "co_names", ()):
-            raise DslabError(f"In {path}, `{name}` is not answered yet. Answer it and save the notebook.")
+    refuse_unanswered(found, path)
     return found
 
 
-def _run(cell: dict[str, Any], names: dict[str, Any], path: Path) -> None:
+def refuse_unanswered(found: type, path: Path) -> None:
+    """Raises DslabError if a method of a class from this notebook is still a stub."""
+    for name in dir(found):
+        if "NotImplementedError" in getattr(getattr(getattr(found, name), "__code__", None), "co_names", ()):
+            raise DslabError(f"In {path}, `{name}` is not answered yet. Answer it and save the notebook.")
+
+
+def run_cell(cell: dict[str, Any], names: dict[str, Any], path: Path) -> None:
+    """Runs a set-up cell or an answer in `names`, or only the definitions of a cell that the student has added."""
     tags, name = cell.get("metadata", {}).get("tags", ()), str(cell.get("id", ""))
     whole = _is_whole(cell)
     if tags and not whole:
