@@ -106,6 +106,7 @@ def leader_pairs(sent: list[Sent], dice: Random) -> Iterator[list[Fault]]:
     for change in _leader_changes(sent):
         for copies in _late_copies(sent, change.ms, change.ms + NEW_LEADER_MS, dice):
             yield [change, *copies]
+            yield [change._replace(loses_messages=True), *copies]
 
 
 def _leader_changes(sent: list[Sent]) -> list[LeaderFault]:

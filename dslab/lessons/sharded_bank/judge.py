@@ -14,21 +14,21 @@ The steps, of which the first three contain no `move`:
     messages        Any message, including a client's or a reply, is lost, is late or arrives twice; also several.
     leaders         A leader is replaced, also together with lost or repeated messages. A group may have no leader for
                     6,000 ms.
-    moves           Shards move during payments and back again, with faults of both kinds.
+    moves           Shards move during payments and back again, with one fault of either kind.
     old leader      A replaced leader of A or B still hears everything and runs handlers, but commits nothing.
     independence    A group goes down for good, 5,000 ms after any earlier request. A request must still be answered if
                     its shards are in running groups and no waiting request uses them. A shard stays in its group until
                     a `move` takes it elsewhere.
     size            The snapshots may hold at most 20 more values after 180 requests than after 24. Every key, item and
                     container counts as a value, and so does every 20 characters of a long text or number.
-    mixed           Random requests meet several faults of both kinds.
+    mixed           Moves and random requests meet several faults of both kinds.
     raft            Each group consists of three Raft servers, whose leaders crash or are cut off from their followers.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from functools import partial
 from random import Random
 from typing import Any, NamedTuple
@@ -50,15 +50,14 @@ from dslab.widgets.checks.report import reporting
 
 from .cards import explain
 from .faults import rank_messages
-from .group import GROUPS, OLD
+from .group import GROUPS
 from .play import BankRun, Script, has_lasting_outage, play
 from .rules import bank
-from .steps import Step, all_steps
+from .steps import Sweep, all_steps
 
 MINUTES = 600
 MOST_GROWTH = 20  # values
 CHARACTERS_PER_VALUE = 20
-MOST_PAIRS = 200  # runs of one step
 SHORTENING_RUNS = 60
 OWN_RAFT = (
     "Your bank passes this step on the course's Raft, and fails only on yours. Either your Raft has a mistake, or its "
@@ -74,7 +73,7 @@ class _Check(NamedTuple):
     printed: Printed
     show: Progress
 
-    def judge(self, system: System, scripts: Sequence[Script], *remarks: Fact) -> Iterator[BankRun]:
+    def judge(self, system: System, scripts: list[Script], *remarks: Fact) -> Iterator[BankRun]:
         for place, script in enumerate(scripts, start=1):
             self.show(f"Checking run {place} of {len(scripts)} ...")
             self.printed.begin()
@@ -95,17 +94,18 @@ class _Check(NamedTuple):
 
         return shortest_list(run.script, run, attempt, attempts=SHORTENING_RUNS)[1]
 
-    def sweep(self, system: System, step: Step, dice: Random, *remarks: Fact) -> int:
-        """Play all of a step, and return the number of runs."""
+    def sweep(self, system: System, sweep: Sweep, dice: Random, *remarks: Fact) -> int:
+        """Play the stories and then their faults, and return the number of runs."""
         singles: list[Script] = []
         pairs: list[Script] = []
-        for run in self.judge(system, step.swept):
-            audit_us = run.trace.history[-1]["invoked_us"]
-            sent = rank_messages(message for message in run.trace.messages if message.sent_us < audit_us)
-            singles += [[*run.script, *faults] for find in step.singles for faults in find(sent, dice)]
-            pairs += [[*run.script, *faults] for find in step.pairs for faults in find(sent, dice)]
-        scripts = [*step.stories, *singles, *dice.sample(pairs, min(MOST_PAIRS, len(pairs)))]
-        return len(step.swept) + sum(1 for _ in self.judge(system, scripts, *remarks))
+        for run in self.judge(system, sweep.stories, *remarks):
+            if sweep.singles or sweep.pairs:
+                audit_us = run.trace.history[-1]["invoked_us"]
+                sent = rank_messages(message for message in run.trace.messages if message.sent_us < audit_us)
+                singles += [[*run.script, *faults] for find in sweep.singles for faults in find(sent, dice)]
+                pairs += [[*run.script, *faults] for find in sweep.pairs for faults in find(sent, dice)]
+        scripts = singles + dice.sample(pairs, min(sweep.most_pairs, len(pairs)))
+        return len(sweep.stories) + sum(1 for _ in self.judge(system, scripts, *remarks))
 
 
 def _count_values(value: Any) -> int:
@@ -161,18 +161,17 @@ def check_step(name: str, server: Any, step: str, *, seed: int = 1, raft: type[N
         CheckFailed: a run goes wrong. During grading, a missing answer fails too.
     """
     dice = Random(f"bank/{seed}")
-    plan = all_steps(dice)[step]
+    sweeps = all_steps(dice)[step]
     try:
         with progress_line(not is_grading()) as show, held_back() as printed:
             check = _Check(name, seed, printed, show)
             if step == "size":
-                return right_answer(name, _compare_sizes(name, *check.judge(bank(server), plan.stories)))
+                return right_answer(name, _compare_sizes(name, *check.judge(bank(server), sweeps[0].stories)))
             course_raft = kv_store.Server if step == "raft" else None
-            old_leaders = OLD if step == "old leader" else [None]
-            runs = sum(check.sweep(bank(server, raft=course_raft, old=old), plan, dice) for old in old_leaders)
+            runs = sum(check.sweep(bank(server, raft=course_raft, old=sweep.old), sweep, dice) for sweep in sweeps)
             where = ""
             if course_raft and raft and not is_grading():
-                runs += check.sweep(bank(server, raft=raft), plan, dice, ("Which Raft", OWN_RAFT))
+                runs += check.sweep(bank(server, raft=raft), sweeps[0], dice, ("Which Raft", OWN_RAFT))
                 where = " on the course's Raft and yours"
     except NotImplementedError:
         return not_answered(name, MINUTES)

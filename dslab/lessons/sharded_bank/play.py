@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from dslab.check.steering import Steering, steerable
 from dslab.sim import DslabError, System, Trace
+from dslab.sim.collector import uncollected
 
 from .faults import DELAY_MS, Fault, LeaderFault, MessageFault
 from .group import OLD
@@ -17,7 +18,7 @@ from .rules import HOMES, is_explained, parse
 
 PATIENCE_MS = 5_000
 ELECTION_MS = 450  # on Raft, a story begins after two elections, so that a group can have an old leader by then
-SETTLING_MS = 100  # between the last message in transit and the final read
+SETTLING_MS = 300  # more than a tick, or the final read's locks could hide what the next tick would do
 MAY_WAIT = "c1"  # the client whose requests may need a group that never returns
 AUDITOR = "c3"
 
@@ -66,7 +67,9 @@ def has_lasting_outage(script: Script) -> bool:
 def play(system: System, script: Script, seed: int) -> BankRun:
     """Play a script, wait for all results and late messages, and then read the accounts that were used."""
     player = _Player(system, script, seed)
-    trace, error = player.play(player.steer)
+    with uncollected():  # or the collector would search the growing run each time that it stops
+        trace, error = player.play(player.steer)
+    player.simulation.discard()
     flaw = None
     if not is_explained(trace.history):  # this explains more than an error or a stall that follows it
         flaw = Flaw.WRONG_RESULT

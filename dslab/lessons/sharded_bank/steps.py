@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from random import Random
 from typing import NamedTuple
 
 from .faults import Finder, LeaderFault, leader_faults, leader_pairs, message_faults, message_pairs, outages
-from .group import GROUPS
+from .group import GROUPS, OLD
 from .play import ELECTION_MS, PATIENCE_MS, Request, Script
 from .rules import ACCOUNTS
 
@@ -16,13 +16,14 @@ ROUND_MS = 1_500
 RAFT_CUT_MS = 1_500  # long enough for the followers to elect another leader
 
 
-class Step(NamedTuple):
-    """`stories` are played as they are, and `swept` also with all `singles` and with a sample of the `pairs`."""
+class Sweep(NamedTuple):
+    """Stories that are played as they are, with all `singles`, and with a seeded sample of the `pairs`."""
 
-    stories: Sequence[Script] = ()
-    swept: Sequence[Script] = ()
+    stories: list[Script]
     singles: tuple[Finder, ...] = ()
     pairs: tuple[Finder, ...] = ()
+    most_pairs: int = 0
+    old: str | None = None  # an old leader that takes part
 
 
 def _story(text: str, start_ms: int = 0) -> Script:
@@ -56,13 +57,14 @@ def _raft_stories(dice: Random) -> Iterator[Script]:
         for story in (TRANSFERS[0], MOVES[0], MOVES[2]):
             yield [*story, LeaderFault(-ELECTION_MS, group, RAFT_CUT_MS, is_cut_off=True)]
         for ms in range(40, 200, 30):
-            yield [*_story("0 c1 pay x1 y1 60"), LeaderFault(ms, group, ELECTION_MS)]
+            yield [*PAYMENT, LeaderFault(ms, group, ELECTION_MS)]
     for _ in range(8):
         cut_off, crashed = dice.sample(GROUPS, 2)
         cut = LeaderFault(dice.randrange(700), cut_off, RAFT_CUT_MS, is_cut_off=True)
         yield [*_random_story(dice), cut, LeaderFault(dice.randrange(700), crashed, ELECTION_MS)]
 
 
+PAYMENT = _story("0 c1 pay x1 y1 30")  # small enough to succeed twice, so that a repetition shows
 ONE_BY_ONE = _story(
     "0 c1 pay x1 x2 30; 0 c1 pay x1 w1 30; 0 c1 pay x1 y1 40; 0 c1 pay x1 y1 1; 0 c1 pay z1 y2 7; "
     "0 c1 pay z1 y2 7; 0 c1 pay w2 w2 5; 0 c1 read y1; 0 c1 read z1 x1 y2"
@@ -74,7 +76,7 @@ RACES = [
 ]
 TRANSFERS = [
     _story("0 c1 pay x1 y1 60; 170 c2 pay z1 y1 7; 260 c3 read y1 x1"),
-    _story("0 c1 pay x1 y1 60; 10 c2 pay y1 x1 30; 0 c1 pay x1 y1 65"),
+    _story("0 c1 pay x1 y1 60; 10 c2 pay y1 x1 30; 0 c1 pay x1 y1 5; 0 c1 pay x1 y1 65"),
 ]
 MOVE_RACES = [
     _story(f"60 c1 pay x1 y1 60; {ms} c2 move {move}")
@@ -99,19 +101,22 @@ INDEPENDENCE = [
 ]
 
 
-def all_steps(dice: Random) -> dict[str, Step]:
+def all_steps(dice: Random) -> dict[str, list[Sweep]]:
     """Return what each step plays, in the order of the workshop."""
     random_stories = [_random_story(dice) for _ in range(12)]
     rounds = [request for place in range(30) for request in _story(ROUND, place * ROUND_MS)]
-    all_pairs = (message_pairs, leader_pairs)
+    pairs = (message_pairs, leader_pairs)
     return {
-        "transfers": Step([ONE_BY_ONE, *RACES]),
-        "messages": Step(swept=TRANSFERS, singles=(message_faults,), pairs=(message_pairs,)),
-        "leaders": Step(swept=TRANSFERS, singles=(leader_faults, outages), pairs=(leader_pairs,)),
-        "moves": Step(MOVE_RACES, swept=MOVES, singles=(message_faults, leader_faults), pairs=all_pairs),
-        "old leader": Step([*TRANSFERS, *MOVES]),
-        "independence": Step(INDEPENDENCE),
-        "size": Step([rounds[:24], rounds]),
-        "mixed": Step(swept=random_stories, pairs=all_pairs),
-        "raft": Step(list(_raft_stories(dice))),
+        "transfers": [Sweep([ONE_BY_ONE, *RACES])],
+        "messages": [Sweep(TRANSFERS, (message_faults,), (message_pairs,), most_pairs=150)],
+        "leaders": [
+            Sweep([PAYMENT], (leader_faults, outages), (leader_pairs,), most_pairs=50),
+            Sweep(TRANSFERS, (leader_faults,), (leader_pairs,), most_pairs=150),
+        ],
+        "moves": [Sweep(MOVE_RACES), Sweep(MOVES, (message_faults, leader_faults))],
+        "old leader": [Sweep([*TRANSFERS, *MOVES], old=old) for old in OLD],
+        "independence": [Sweep(INDEPENDENCE)],
+        "size": [Sweep([rounds[:24], rounds])],
+        "mixed": [Sweep(MOVES, (), pairs, most_pairs=240), Sweep(random_stories, (), pairs, most_pairs=60)],
+        "raft": [Sweep(list(_raft_stories(dice)))],
     }

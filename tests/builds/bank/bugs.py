@@ -247,7 +247,7 @@ BUGS = {
         "raft", [("coordinator, attempt, self.count\n", "coordinator, attempt, self.random.randrange(1, 10**6)\n")]
     ),
     "retry starts a second transaction": Bug(
-        "mixed",
+        "leaders",
         [
             (
                 """        if any(run["request"][:2] == (client, number) for run in undecided):\n"""
@@ -289,7 +289,7 @@ PAIR_BUGS = {
         ],
     ),
     "only the leader remembers which handovers it has installed": Bug(
-        "moves",
+        "mixed",
         [
             (
                 "if version > self.homes[shard][0]:",

@@ -1,6 +1,7 @@
 """The checks of `sharded-bank` pass two different designs, catch the classic mistakes, and explain them."""
 
 from contextlib import nullcontext
+from random import Random
 
 import pytest
 
@@ -10,6 +11,7 @@ from dslab.check.grading_mode import GRADING, HIDDEN_CHECK
 from dslab.lessons.sharded_bank import judge
 from dslab.lessons.sharded_bank.cards import possible_results
 from dslab.lessons.sharded_bank.judge import check_step, judge_step
+from dslab.lessons.sharded_bank.steps import all_steps
 from dslab.protocols import kv_store
 from tests.builds.bank.bugs import BUGS, PAIR_BUGS, RIGHT, load
 
@@ -65,8 +67,11 @@ def test_a_mistake_fails_its_step(name, monkeypatch):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", PAIR_BUGS)
 def test_a_mistake_that_needs_two_faults_survives_every_single_fault(name, monkeypatch):
-    monkeypatch.setattr(judge, "MOST_PAIRS", 0)
-    assert check_step("bank", load(PAIR_BUGS[name].text()), PAIR_BUGS[name].step).is_right
+    singles = [
+        sweep._replace(pairs=()) for sweeps in all_steps(Random(1)).values() for sweep in sweeps if sweep.singles
+    ]
+    monkeypatch.setattr(judge, "all_steps", lambda _: {"singles": singles})
+    assert check_step("bank", load(PAIR_BUGS[name].text()), "singles").is_right
 
 
 @pytest.mark.parametrize("step", STEPS)
