@@ -65,7 +65,9 @@ def explain(name: str, run: BankRun, *remarks: Fact) -> CheckFailed:
     failed = wrong_answer(name, harm, *facts, *_states(run), *_schedule(case), question=_question(run, opening))
     if not is_on_raft(run.system):
         failed.system, failed.case, failed.verdict = run.system, case, verdict
-        failed.moment = Moment(opening.event, opening.sentence, harm, label="First fault" if faults else "The request")
+        label = "First fault" if faults else "The request"
+        failed.moment = Moment(opening.event, f"{label}: {opening.sentence}", harm, label=label)
+        failed.clues = None  # the lines that ran last usually serve the final read, and are innocent
         failed.observed = opening.sentence
         failed.details = [*remarks, *(("Then", fault.sentence) for fault in faults[1:])]
     return failed

@@ -276,16 +276,29 @@ PAIR_BUGS = {
             )
         ],
     ),
-    "a decision is repeated only once": Bug(
+    "a decision is repeated only once, when a participant asks": Bug(
         "messages",
         [
             (
-                "        for attempt in self.running:\n            self.push(attempt, everywhere=True)\n",
-                "        for attempt, run in self.running.items():\n"
-                "            self.push(attempt, everywhere=True)\n"
-                "            for shard, (group, ticket, _) in run['votes'].items() if run['decided'] else ():\n"
-                "                self.log('done', group, attempt, shard, ticket)\n",
-            )
+                "            self.push(attempt, everywhere=True)\n",
+                "            if not self.running[attempt]['decided']:\n"
+                "                self.push(attempt, everywhere=True)\n"
+                "            else:\n"
+                "                self.log('overdue', attempt)\n",
+            ),
+            (
+                "    def abort(self, attempt):\n",
+                "    def apply_overdue(self, attempt):\n"
+                "        self.running.get(attempt, {})['overdue'] = True\n\n"
+                "    def abort(self, attempt):\n",
+            ),
+            (
+                "        elif ticket and (not run or",
+                "        elif run and 'overdue' in run and run['votes'].get(shard, ())[:2] == (group, ticket):\n"
+                "            self.send(group, Decide(attempt, shard, ticket, run['votes'][shard][2]))\n"
+                "            self.apply_done(group, attempt, shard, ticket)\n"
+                "        elif ticket and (not run or",
+            ),
         ],
     ),
     "only the leader remembers which handovers it has installed": Bug(

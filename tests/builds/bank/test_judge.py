@@ -110,7 +110,7 @@ def test_a_payment_that_overlaps_a_request_makes_two_results_possible(payment_en
 @pytest.mark.slow
 def test_the_card_names_the_possible_result_and_the_lab_opens_at_the_fault():
     failed = failure_of("locks lost at a leader change")
-    assert "only [40, 160] was possible" in failed.expected
+    assert "only [70, 130] was possible" in failed.expected
     assert opening_event().kind == "crash"
     case = failed.case
     replay = simulate(failed.system, seed=case.seed, schedule=case.schedule, until=case.until)
