@@ -8,6 +8,8 @@ from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
+from dslab.protocols.kv_store.any_raft import texts_in
+
 from .steering import Run
 
 WRITES, EVERY_MS = 20, 100
