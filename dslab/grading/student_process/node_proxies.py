@@ -115,6 +115,9 @@ class Made(type):
 class RemoteNode(Node):
     """A node whose handlers run in a student's process: n1 to n9 have one each, of more nodes some share one."""
 
+    # A check that sends very many events raises this in a subclass. An answer can't, since no private name crosses.
+    _time_factor = 1
+
     def __setattr__(self, name: str, value: Any) -> None:
         """Sets it there too, once the node has started. A check does that through a `Harness`."""
         super().__setattr__(name, value)
@@ -137,6 +140,7 @@ class RemoteNode(Node):
         cls: Any = type(self)
         if type(self._host).__module__.startswith(EXPLORER):
             _cannot_grade(cls, ungradable.EXPLORED)
+        cls.session.time_factor = max(cls.session.time_factor, cls._time_factor)
         connection = cls.session.connection_to_start(self._host.id)
         cls.session.replaced.tell(connection, cls.session.hidden)
         own = {name: value for name, value in vars(self).items() if name not in RUNTIME_ATTRIBUTES and name != "_host"}

@@ -14,6 +14,7 @@ from inspect import getmembers, isfunction, signature
 from typing import Any
 
 from dslab.sim import ClientReply, Message, Node, NodeError
+from dslab.sim.guard import check_class
 from dslab.sim.snapshot import keep
 from dslab.sim.values import REMEDY, HelperError, own
 from dslab.sim.wording import count
@@ -29,6 +30,7 @@ class Group:
     They may read the attributes named in `replicated`, but only an `apply_` method may change them.
     """
 
+    __slots__ = ("__dict__", "__node", "name", "random")  # so that `vars` holds only the student's attributes
     replicated: tuple[str, ...] = ()
 
     def __init__(self, node: GroupNode) -> None:
@@ -66,6 +68,9 @@ class Group:
 class GroupNode(Node):
     """Runs a `Group`. `group_state` is its snapshot, and `group_proposed` holds what the last call has logged."""
 
+    # The grader skips an event that has left all of a node's `vars` unchanged before, as most ticks do. It can tell
+    # that of the group's attributes, but not of the group itself, which is therefore kept in a slot.
+    __slots__ = ("_group",)
     _logic: type[Group]
     group_state: dict[str, Any]
     durable = {"group_state": {}}
@@ -80,8 +85,9 @@ class GroupNode(Node):
         self._own_messages: list[Message] = []
         self.group_proposed: tuple[str, ...] = ()
         self._group = self._logic(self)
+        self._attributes = vars(self._group)
         self._group.on_start()
-        vars(self._group).update(own(dict(self.group_state)))
+        self._attributes.update(own(dict(self.group_state)))
         self._take_snapshot("on_start")
 
     def on_group_record(self, record: str, leads: bool) -> None:
@@ -113,7 +119,7 @@ class GroupNode(Node):
 
     def _take_snapshot(self, method: str) -> None:
         try:
-            state = {name: vars(self._group)[name] for name in self._logic.replicated}
+            state = {name: self._attributes[name] for name in self._logic.replicated}
             self.group_state = _copy(state)
         except KeyError as error:
             raise NodeError(f"`replicated` names {error}, which `{method}` leaves unset: give it a value") from None
@@ -192,6 +198,6 @@ def as_node(logic: type[Group]) -> type[Node]:
     methods = dict(getmembers(logic, isfunction))
     body: dict[str, Any] = {name: _handler(name) for name in methods if name.startswith("on_") and name != "on_start"}
     body["on_tick"] = lambda node: node._handle("on_tick")
-    # The simulator looks for clocks, globals and the like only in the functions of a node's own class.
-    body |= {f"{logic.__name__}.{name}": method for name, method in methods.items()}
+    # The simulator looks for clocks, globals and the like only in the methods of a node class.
+    check_class(type(logic.__name__, (Node,), methods), "each group")
     return type(logic.__name__, (GroupNode,), {**body, "_logic": logic, "__module__": logic.__module__})

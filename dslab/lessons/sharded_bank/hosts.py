@@ -36,6 +36,7 @@ class Host(Node):
     on_tick: Callable[[], None]
     on_group_takeover: Callable[[], None]
     on_group_record: Callable[[str, bool], None]
+    _time_factor = 4  # a step calls the sandbox up to 30,000 times, which alone can use up an ordinary cell's time
     __setattr__ = object.__setattr__  # a proxy would copy the host's attributes into the sandbox
 
     def on_start(self) -> None:
@@ -66,7 +67,7 @@ class Host(Node):
 
 
 class WholeGroup(Host):
-    """A whole group as one node, whose crash and restart stand for a change of leader. An old leader commits nothing."""
+    """A whole group as one node, whose crash and restart stand for a new leader. An old leader commits nothing."""
 
     caption = "{group_summary}"
     staging = Staging(picture="Lanes", hidden_notes=("timer",), role=dict.fromkeys(OLD, "old leader"))
@@ -189,6 +190,7 @@ class Member(Host):
                 self._apply(record)
             if is_leader and not self.group_leads and batch.term == self._raft.term:
                 self.on_group_takeover()
+                self._seal_state()
                 self.group_leads, self._leading_term, self._waiting = True, batch.term, []
         self.group_applied = self._raft.commit_index, number
 

@@ -21,8 +21,10 @@ def described(value: Any) -> str:
 
 def remedy(name: str, expression: str) -> str:
     """Says how a class can offer the attribute `name` in the required form."""
-    return (f"To keep your own representation, call it `my_{name}` and expose it through a property in your class, "
-            f"such as `{name} = property(lambda self: {expression})`")
+    return (
+        f"To keep your own representation, call it `my_{name}` and expose it through a property in your class, "
+        f"such as `{name} = property(lambda self: {expression})`"
+    )
 
 
 def role_name(role: Any) -> str:
@@ -30,13 +32,15 @@ def role_name(role: Any) -> str:
     if type(role) is str and role in ROLES:
         return role
     for word in (role.name, role.value) if isinstance(role, Enum) else (role,):
-        if not isinstance(word, str) and parts(word) is None:       # the grader can't read a helper's text
+        if not isinstance(word, str) and parts(word) is None:  # the grader can't read a helper's text
             continue
         for known in ROLES:
             if "".join(filter(str.isalpha, str(word).lower())) == known.replace("-", ""):
                 return known
-    raise NodeError(f'`role` must be "follower", "candidate", "leader" or "pre-candidate", not {described(role)}. '
-                    + remedy("role", "self.my_role.name"))
+    raise NodeError(
+        f'`role` must be "follower", "candidate", "leader" or "pre-candidate", not {described(role)}. '
+        + remedy("role", "self.my_role.name")
+    )
 
 
 def term_of(entry: Any) -> int:
@@ -45,8 +49,10 @@ def term_of(entry: Any) -> int:
     if term is None and isinstance(entry, (tuple, list)) and entry:
         term = entry[0]
     if type(term) is not int:
-        raise NodeError('each entry in `log` must have a whole number as its `term` field, its "term" key or its first '
-                        f"item, but one entry is {described(entry)}")
+        raise NodeError(
+            'each entry in `log` must have a whole number as its `term` field, its "term" key or its first '
+            f"item, but one entry is {described(entry)}"
+        )
     return term
 
 
