@@ -35,7 +35,7 @@ REASONS = Path(__file__).with_suffix(".toml")
 # Their checks start real servers or processes, although their cells name no service.
 REAL = {"serve-clients", "check-the-server", "token-for-code", "protect-the-code", "after-the-kill"}
 # These answers are too long, and their checks too slow. `mutants.py` draws a sample, and attacks its survivors.
-WHOLE_BUILDS = {"whole-raft", "whole-quorum"}
+WHOLE_BUILDS = {"whole-raft", "whole-quorum", "sharded-bank"}
 MODEL_SECONDS = 300
 MOST_BYTES = 3 * 2**30  # a mutant may fill a list without end
 

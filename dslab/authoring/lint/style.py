@@ -20,7 +20,7 @@ LONGEST_STEP = 190  # characters, which fill two lines of a lab
 CODE = "CODE"  # stands for a piece of code in a sentence, where it counts as one word
 
 NO_LESSONS = ("00-start-here", "08-design-project", "09-midterm", "10-final", "playground")
-_MARKED_BUILDS = ("whole-raft", "whole-quorum")  # each is one task of many hours
+_WHOLE_BUILDS = ("whole-raft", "whole-quorum", "sharded-bank")  # each is one task of many hours
 _LONGER_EXERCISES = {"build-raft": 90, "your-store": 45}  # minutes
 _WARM_UPS = ("raft-majority", "vector-clock")  # each prepares the main exercise of its part
 _MOST_CLASSES = 2  # that may follow a part's first exercise: one per role, such as Paxos's acceptor and proposer
@@ -91,7 +91,7 @@ def _line_of(quotation: str, cell: SourceCell) -> int:
 
 def lesson_faults(source: Source, number: int) -> list[str]:
     """Say what to change in the shape of a part's lesson. Its notes and problems do not count."""
-    if source.name in (*NO_LESSONS, *_MARKED_BUILDS):
+    if source.name in (*NO_LESSONS, *_WHOLE_BUILDS):
         return []
     cells = [cell for cell in handed_out(source.numbered[number])
              if not {"notes", "problem"} & set(cell.tags) and not cell.name.endswith("-summary")]

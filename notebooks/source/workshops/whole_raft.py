@@ -559,6 +559,10 @@ with contextlib.suppress(KeyboardInterrupt), start(cluster(MyRaft, 3, clients=1)
 # - Ongaro, "Consensus: Bridging Theory and Practice" (2014), §6.4 on reads without the log, and §9.6 on pre-vote.
 # - Gjengset, "Students' Guide to Raft" (2016), on the mistakes that students make most often.
 
+# %% [markdown] name="build-next" tags=["reading"] needs=["workshops/sharded-bank"]
+# To continue with your Raft, try the optional workshop [A sharded bank](sharded-bank.ipynb), in which three groups of
+# your servers act as one bank.
+
 # %% [markdown] name="whole-raft-quiz-task" tags=["explain"]
 # ## Practise for the quiz on your own code
 #

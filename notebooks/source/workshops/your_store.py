@@ -941,3 +941,4 @@ print(dslab.lessons.raft.stores.SHARDS.kill_each(ShardedStore))
 #   groups while clients are using it.
 # - The "Sharded Key/Value Service" lab in MIT's course 6.5840 is a larger version of this part.
 # - In [A whole Raft](whole-raft.ipynb), you write Raft and the service together, without a skeleton.
+# - [A sharded bank](sharded-bank.ipynb) then adds payments between groups, and you design the moves yourself.

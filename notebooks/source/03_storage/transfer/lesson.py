@@ -823,3 +823,4 @@ Problem(
 # - Kleppmann, "Distributed Systems" (lecture notes, Cambridge), section "Two-phase commit".
 # - van Steen and Tanenbaum, "Distributed Systems", 4th edition, §8.5.
 # - The [write-a-checker](workshops/write-a-checker.ipynb) workshop compares further guarantees for transactions.
+# - In the [sharded-bank](workshops/sharded-bank.ipynb) workshop, you build transactions across groups of Raft servers.

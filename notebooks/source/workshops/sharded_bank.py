@@ -1,0 +1,686 @@
+# %% [markdown] name="sharded-bank-title"
+# # A sharded bank
+#
+# <!-- what counts -->
+#
+# You will build a bank whose accounts are spread over three replicated groups. Payments cross from one group to
+# another, shards move while they are in use, and yet the clients must see a single bank. You choose the messages and
+# the protocol.
+#
+# Finish [A whole Raft](whole-raft.ipynb) and [part 3.5](../03-storage.ipynb#transfer) first. The second half of
+# [Your own store](your-store.ipynb#shards) is a short preparation for moving shards. We estimate ten hours, for 100 to
+# 250 lines of code.
+
+# %% name="sharded-bank-progress" tags=["explain"] fold="Your progress"
+from dslab import progress
+
+progress("sharded-bank")
+
+# %% [markdown] name="bank-why" tags=["why"]
+# <a id="bank"></a>
+# ## One bank on three logs
+#
+# A Raft group puts all its commands in one order, but every command passes through its one leader. A large store
+# therefore splits its data into shards, and spreads them over many groups. No single log then orders a payment from one
+# group to another, so the groups must agree on its outcome while their leaders crash and their messages are lost.
+
+# %% name="bank-setup"
+import dslab.lessons.sharded_bank.judge
+from dslab import Lab, at, message
+from dslab.lessons.sharded_bank.examples import example_bank
+from dslab.lessons.sharded_bank.group import GROUPS, Group, as_node
+from dslab.lessons.sharded_bank.own_raft import read_raft
+from dslab.lessons.sharded_bank.rules import ACCOUNTS, HOMES, OPENING, bank, parse
+
+dslab_own_raft = None
+
+# %% [markdown] name="bank-watch-task" tags=["play"]
+# ### Watch a working bank
+#
+# Each of the lanes A, B and C stands for a whole group. Account x1 is in group A, y1 is in group B, and both start with
+# 100. c1 pays 30 from x1 to y1, and later c2 reads both accounts. This small bank cannot move shards.
+#
+# 1. Press play, and watch how long A keeps its lock.
+# 2. Press *Start over*. Click the first message from A to B and choose *Drop*.
+
+# %% name="bank-watch" tags=["play"] done=["answered('read x1 y1')", "did('drop' where source == 'A' and target == 'B') then answered('read x1 y1')"] fold=true targets=["*Play*", "*Start over*; A>B; *Drop*"]
+Lab(example_bank(), seed=1, until=1_200, title="A working bank", schedule=[
+    at(0, "request", client="c1", command="pay x1 y1 30"), at(500, "request", client="c2", command="read x1 y1")])
+
+# %% [markdown] name="bank-break-task" tags=["play"]
+# ### Break a careless bank
+#
+# The next bank answers a payment sooner, because the payer's group does not wait for the other group. Without faults,
+# c2 reads the same balances as before.
+#
+# 1. Make money disappear: click one message and choose *Drop*.
+
+# %% name="bank-break" tags=["play"] done=["did('drop') then violated()"] fold=true
+Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", schedule=[
+    at(0, "request", client="c1", command="pay x1 y1 30"), at(500, "request", client="c2", command="read x1 y1")])
+
+# %% [markdown] name="bank-break-answer" tags=["play"]
+# <details><summary>Which message is it, and would resending it be enough?</summary>
+#
+# Drop the payment from A to B. A has already taken the 30 and forgotten the payment, so c2 reads 70 and 100.
+#
+# If A resent the message until B confirmed it, the money would eventually arrive. Until then, however, a read could
+# still return 70 and 100, which a single bank never would. The working bank keeps its lock until it knows the outcome,
+# so such a read has to wait.
+#
+# </details>
+
+# %% [markdown] name="sharded-bank-statement" tags=["exercise"]
+# ### Exercise: write the bank (600 minutes)
+#
+# Write the class `Bank`, which contains the logic of one group. All three groups run it. You do not write Raft here,
+# because each group comes with a replicated log. Keep the last line of the answer cell, which turns your class into a
+# node for the checks and the lab.
+#
+# #### Accounts and commands
+#
+# `GROUPS` is `("A", "B", "C")`. There are four shards, and `HOMES` says where each one begins: w and x in A, y in B,
+# and z in C. `ACCOUNTS` lists the eight accounts w1, w2, x1 and so on, whose letter names their shard. Each account
+# starts with `OPENING`, which is 100.
+#
+# | command | effect | result |
+# |---|---|---|
+# | `pay x1 y1 30` | moves 30 from x1 to y1, unless x1 holds less | `True` if it did, else `False` |
+# | `read x1 y1` | none | the list of the balances, such as `[70, 130]` |
+# | `move x B` | takes shard x to group B | `"ok"` |
+#
+# A payment may name the same account twice, a read names one or more accounts, and a move may name the group that
+# already has the shard. A payment returns `False` only for lack of money, so if you abort one, try it again.
+#
+# `parse(command)` returns a named tuple:
+#
+# | command | `do` | `shards` | `accounts` | `amount` | `to` |
+# |---|---|---|---|---|---|
+# | `pay x1 x2 30` | `"pay"` | `["x", "x"]` | `["x1", "x2"]` | `30` | `""` |
+# | `read y1 x1` | `"read"` | `["y", "x"]` | `["y1", "x1"]` | `0` | `""` |
+# | `move x B` | `"move"` | `["x"]` | `[]` | `0` | `"B"` |
+#
+# #### Clients
+#
+# - A request arrives in `on_client_request(self, sender, m)`, with `m.number` and `m.command`.
+# - Each of the clients c1, c2 and c3 numbers its requests 1, 2, 3 and so on, and has one outstanding at a time. It
+#   ignores replies to earlier requests and never crashes.
+# - In the checks, a client first asks the group in which its command's first shard began, even if that shard has moved.
+#   After 300 ms without a result, it asks the next group, using the same number. Any group can thus get any request.
+# - Any group may send the result. A group may also forward the request in a message of yours, redirect the client, or
+#   ignore the request.
+#
+# #### Your class
+#
+# Your class has two kinds of method. *Handlers* run only at the leader, and propose *records* for the group's log. Once
+# a record is committed, an `apply_` method runs on every server of the group. For example, this group counts requests,
+# including retries:
+#
+# ```python
+# class Counter(Group):
+#     replicated = ("count",)
+#
+#     def on_start(self):
+#         self.count = 0
+#
+#     def on_client_request(self, sender, m):
+#         self.log("add", sender, m.number)
+#
+#     def apply_add(self, client, number):
+#         self.count += 1
+#         self.reply(client, number, self.count)
+# ```
+#
+# | you write | meaning |
+# |---|---|
+# | `replicated = ("count",)` | Names the attributes in the group's *snapshot*. Handlers may read them, but only `apply_` methods may change them. |
+# | `on_start(self)` | Sets every attribute to its initial value, and can neither send nor log. It runs again for each new leader, whose replicated attributes are then restored from the snapshot. |
+# | `on_client_request`, `on_prepare(self, sender, m)` | Handlers. A class `Prepare` with `@message` above it arrives in `on_prepare`, and `sender` is then a group's name. |
+# | `on_tick(self)` | A handler that runs every 100 to 200 ms. There are no other timers and no clock. |
+# | `apply_add(self, ...)` | Applies a record of the kind `"add"`. Its changes to the replicated attributes must depend only on those attributes and the record. |
+# | `describe(self)` | Returns a few words on the replicated state, such as `"x1=40 locked"`. The lab writes them on the group's lane whenever they change. |
+#
+# | you use | meaning |
+# |---|---|
+# | `self.name`, `self.random` | The group's name, and a source of random numbers that differs from server to server. |
+# | `self.log("add", *values)` | Proposes a record, and returns before it is applied. The values must be literals: numbers, strings, `True`, `False`, `None`, and plain tuples, lists, dicts and sets of these. To log the fields of a message, pass `*m`. |
+# | `self.send(group, m)` | Sends a message to a group's leader. If that is your own group, the handler runs as soon as the current method returns. |
+# | `self.reply(client, number, result)` | Sends a client its result. |
+# | `self.redirect(client, number, group)` | Makes the client ask another group at once. |
+#
+# An `apply_` method may log, send, reply and redirect too, but these calls have an effect only at the leader. Replicated
+# attributes may hold the same kinds of value as a node's `durable` attributes. To label a message's arrow in the lab,
+# give its class a line such as `label = "lock {shard}?"`.
+#
+# #### System model
+#
+# - A record may be lost, but it is applied at most once, and in the same order on all servers. Other records may be
+#   applied between your handler and its record, so check your conditions in the `apply_` method.
+# - A new leader has only the replicated attributes. Whatever the old leader sent while applying a record may be lost,
+#   and the new leader need not apply that record again.
+# - A replaced leader may continue to receive messages and run handlers on its outdated state, but it commits nothing.
+# - A message takes 5 to 15 ms, so messages can overtake each other. Any message, including one to or from a client, can
+#   also be lost, delayed or duplicated. Nobody lies.
+# - In steps 1 to 8, each group is one node, which commits one record every 10 ms. A crash and a restart of that node
+#   stand for a change of leader. A group may be without a leader for 6,000 ms.
+# - During grading, your code may compute for 40 seconds per check.
+#
+# #### What must hold
+#
+# | property | meaning |
+# |---|---|
+# | Strictly serializable | The results look as if a single bank had run each request once, at some moment between its start and its reply. |
+# | Requests are answered | A client gets its result within 5,000 ms after it sent the request or the last fault ended, whichever is later. |
+# | Independent groups | While a group is down for good, a request is still answered if its shards are in running groups and no waiting request uses them. You may therefore lock whole shards. A shard stays in its group until a `move` takes it elsewhere. |
+# | Bounded state | The three snapshots together hold at most 20 more values after 180 requests than after 24. Every key, item and container counts as a value, and so does every 20 characters of a long string or number. |
+#
+# The checks know nothing about your design. They play a few requests, and then repeat them with a fault at each message
+# that your bank has sent, and with some pairs of faults. Unless a group stays down, a run ends with a read of the
+# accounts that it has used.
+#
+# Work through the nine steps below the answer cell in order, and rerun the earlier checks after each change. Read all
+# nine before you choose a design, although the first three contain no `move`.
+
+# %% name="sharded-bank-exercise" tags=["exercise"] points=9 learned="Three replicated groups can act as one bank, even while their leaders change and their shards move."
+### BEGIN SOLUTION
+### STUB # Define your messages here.
+@message
+class Prepare:
+    attempt: int
+    shard: str
+    label = "prepare {shard}"
+
+
+@message
+class Vote:
+    attempt: int
+    shard: str
+    ticket: int     # names this grant of the lock; 0 is a refusal
+    money: dict
+    label = ("{ticket=0?}{shard} is busy", "yes for {shard}")
+
+
+@message
+class Decide:
+    attempt: int
+    shard: str
+    ticket: int
+    money: dict     # the new balances; empty for an abort
+    label = ("{money?}commit {shard}", "abort {shard}")
+
+
+@message
+class Done:
+    attempt: int
+    shard: str
+    ticket: int
+    label = "done {shard}"
+
+
+@message
+class Handover:
+    shard: str
+    version: int
+    contents: dict
+    client: str
+    number: int
+    label = "shard {shard}, version {version}"
+
+
+@message
+class Taken:
+    shard: str
+    version: int
+    label = "has {shard}"
+### END SOLUTION
+
+
+class Bank(Group):
+    ### BEGIN SOLUTION
+    ### STUB replicated = ()
+    replicated = ("shards", "homes", "locks", "running", "leaving", "count")
+    ### END SOLUTION
+
+    def on_start(self):
+        ### BEGIN SOLUTION
+        self.shards = {shard: {"money": {one: OPENING for one in ACCOUNTS if one[0] == shard}, "sessions": {}}
+                       for shard, home in HOMES.items() if home == self.name}
+        self.homes = {shard: (0, home) for shard, home in HOMES.items()}  # the newest move that it knows of
+        self.locks, self.running, self.leaving, self.count = {}, {}, {}, 0
+        self.again = {}  # requests to try again; if the leader loses them, their clients still retry
+        ### END SOLUTION
+
+    def describe(self):
+        ### BEGIN SOLUTION
+        ### STUB return ""
+        return "; ".join(f"{shard}1={held['money'][shard + '1']}" + " locked" * (shard in self.locks)
+                         for shard, held in self.shards.items() if shard != "w")
+        ### END SOLUTION
+
+    def on_client_request(self, sender, m):
+        ### BEGIN SOLUTION
+        shard = parse(m.command).shards[0]
+        if shard in self.shards:
+            self.log("request", sender, m.number, m.command)
+        else:
+            self.redirect(sender, m.number, self.homes[shard][1])
+
+    def on_prepare(self, sender, m):
+        if m.shard in self.shards:
+            self.log("prepare", sender, *m)
+
+    def on_vote(self, sender, m):
+        self.log("vote", sender, *m)
+
+    def on_decide(self, sender, m):
+        self.log("decide", sender, *m)
+
+    def on_done(self, sender, m):
+        self.log("done", sender, *m)
+
+    def on_handover(self, sender, m):
+        self.log("install", sender, *m)
+
+    def on_taken(self, sender, m):
+        self.log("forget", *m)
+
+    def on_tick(self):
+        for client in list(self.again):
+            if self.random.random() < 0.6:
+                self.log("request", client, *self.again.pop(client))
+        for attempt in self.running:
+            self.push(attempt, everywhere=True)
+        for shard in self.locks:
+            self.vote(shard)
+        for to, *parcel in self.leaving.values():
+            self.send(to, Handover(*parcel))
+
+    # ---- the coordinator
+
+    def apply_request(self, client, number, command):
+        asked = parse(command)
+        shard = asked.shards[0]
+        if shard not in self.shards:
+            return self.redirect(client, number, self.homes[shard][1])
+        newest, result = self.shards[shard]["sessions"].get(client, (0, None))
+        if number <= newest:
+            return self.reply(client, newest, result)
+        undecided = [run for run in self.running.values() if not run["decided"]]
+        if any(run["request"][:2] == (client, number) for run in undecided):
+            return
+        if shard in self.locks or any(parse(run["request"][2]).shards[0] == shard for run in undecided):
+            self.again[client] = number, command
+        elif asked.do == "move":
+            self.give(shard, asked.to, client, number)
+        else:
+            self.count += 1
+            self.running[self.count] = {"request": (client, number, command), "votes": {}, "decided": False}
+            self.push(self.count)
+
+    def push(self, attempt, everywhere=False):
+        run = self.running[attempt]
+        for shard in dict.fromkeys(parse(run["request"][2]).shards):
+            if run["decided"] and shard in run["votes"]:
+                group, ticket, money = run["votes"][shard]
+                self.send(group, Decide(attempt, shard, ticket, money))
+            elif not run["decided"] and shard not in run["votes"]:
+                for group in GROUPS if everywhere else [self.homes[shard][1]]:
+                    self.send(group, Prepare(attempt, shard))
+
+    def apply_vote(self, group, attempt, shard, ticket, money):
+        run = self.running.get(attempt)
+        if run and not run["decided"] and shard not in run["votes"]:
+            if not ticket:
+                return self.abort(attempt)
+            run["votes"][shard] = group, ticket, money
+            if len(run["votes"]) == len(set(parse(run["request"][2]).shards)):
+                self.decide(attempt)
+        elif ticket and (not run or run["votes"].get(shard, ())[:2] != (group, ticket)):
+            self.send(group, Decide(attempt, shard, ticket, {}))
+
+    def abort(self, attempt):
+        run = self.running.pop(attempt)
+        self.again[run["request"][0]] = run["request"][1:]
+        for shard, (group, ticket, _) in run["votes"].items():
+            self.send(group, Decide(attempt, shard, ticket, {}))
+
+    def decide(self, attempt):
+        run = self.running[attempt]
+        client, number, command = run["request"]
+        do, shards, accounts, amount, _ = parse(command)
+        money = {shard: vote[2] for shard, vote in run["votes"].items()}
+        result = [money[one[0]][one] for one in accounts]
+        if do == "pay" and (result := result[0] >= amount):
+            money[shards[0]][accounts[0]] -= amount
+            money[shards[1]][accounts[1]] += amount
+        run["decided"] = True
+        self.shards[shards[0]]["sessions"][client] = number, result
+        self.reply(client, number, result)
+        self.push(attempt)
+
+    def apply_done(self, group, attempt, shard, ticket):
+        run = self.running.get(attempt)
+        if run and run["decided"] and run["votes"].get(shard, ())[:2] == (group, ticket):
+            del run["votes"][shard]
+            if not run["votes"]:
+                del self.running[attempt]
+
+    # ---- a participant
+
+    def apply_prepare(self, coordinator, attempt, shard):
+        if shard not in self.shards:
+            return
+        if shard not in self.locks:
+            self.count += 1
+            self.locks[shard] = coordinator, attempt, self.count
+        if self.locks[shard][:2] == (coordinator, attempt):
+            self.vote(shard)
+        else:
+            self.send(coordinator, Vote(attempt, shard, 0, {}))
+
+    def vote(self, shard):
+        coordinator, attempt, ticket = self.locks[shard]
+        self.send(coordinator, Vote(attempt, shard, ticket, self.shards[shard]["money"]))
+
+    def apply_decide(self, coordinator, attempt, shard, ticket, money):
+        if self.locks.get(shard) == (coordinator, attempt, ticket):
+            self.shards[shard]["money"].update(money)
+            del self.locks[shard]
+        if money:
+            self.send(coordinator, Done(attempt, shard, ticket))
+
+    # ---- moves
+
+    def give(self, shard, to, client, number):
+        self.shards[shard]["sessions"][client] = number, "ok"
+        if to == self.name:
+            return self.reply(client, number, "ok")
+        version = self.homes[shard][0] + 1
+        self.homes[shard] = version, to
+        self.leaving[shard] = to, shard, version, self.shards.pop(shard), client, number
+        self.send(to, Handover(*self.leaving[shard][1:]))
+
+    def apply_install(self, sender, shard, version, contents, client, number):
+        if version > self.homes[shard][0]:
+            self.shards[shard], self.homes[shard] = contents, (version, self.name)
+            self.reply(client, number, "ok")
+        self.send(sender, Taken(shard, version))
+
+    def apply_forget(self, shard, version):
+        if shard in self.leaving and self.leaving[shard][2] == version:
+            del self.leaving[shard]
+        ### END SOLUTION
+
+
+Server = as_node(Bank)
+
+# %% [markdown] name="sharded-bank-hints" tags=["hints"]
+# 1. Start with a payment inside one shard, and watch it in the lab below the checks. Let each handler only log what has
+#    arrived, and take every decision in an `apply_` method. Each step has further hints above its check.
+# 2. Treat a group as one reliable participant in two-phase commit, whose disk is its log. Keep a record of everything
+#    that is unfinished in the replicated attributes, and let `on_tick` resend the message that would finish it.
+
+# %% name="sharded-bank-mutant-without-the-log" tags=["mutant"] property="the followers will not have this change"
+class Bank(Group):
+    """The leader changes the balances in a handler."""
+    replicated = ("money",)
+
+    def on_start(self):
+        self.money = dict.fromkeys(ACCOUNTS, OPENING)
+
+    def on_client_request(self, sender, m):
+        command = parse(m.command)
+        if command.do == "pay":
+            self.money[command.accounts[0]] -= command.amount
+            self.money[command.accounts[1]] += command.amount
+        self.reply(sender, m.number, True)
+
+
+Server = as_node(Bank)
+
+# %% name="sharded-bank-mutant-alone" tags=["mutant"] property="which no order of the requests explains"
+class Bank(Group):
+    """Each group keeps its own copy of all accounts, and tells the others nothing."""
+    replicated = ("money",)
+
+    def on_start(self):
+        self.money = dict.fromkeys(ACCOUNTS, OPENING)
+
+    def on_client_request(self, sender, m):
+        self.log("run", sender, m.number, m.command)
+
+    def apply_run(self, client, number, text):
+        command = parse(text)
+        outcome = [self.money[account] for account in command.accounts]
+        if command.do == "pay":
+            outcome = outcome[0] >= command.amount
+            if outcome:
+                self.money[command.accounts[0]] -= command.amount
+                self.money[command.accounts[1]] += command.amount
+        self.reply(client, number, "ok" if command.do == "move" else outcome)
+
+
+Server = as_node(Bank)
+
+# %% [markdown] name="bank-step-transfers" tags=["explain"]
+# #### Step 1: transfers
+#
+# Implement `pay` and `read`. There are no faults yet, but requests overlap, and two payments may need the same shards
+# in opposite order.
+#
+# <details><summary>Hint: What keeps a read from seeing half of a payment?</summary>
+#
+# A read needs locks just as a payment does. Hold every lock of a request until its outcome is decided.
+#
+# </details>
+#
+# <details><summary>Hint: Two requests wait for each other.</summary>
+#
+# Either acquire locks in one fixed order, or refuse a request that finds a shard locked, release its other locks and
+# retry it after a random number of ticks.
+#
+# </details>
+
+# %% name="sharded-bank-check" tags=["check"] points=1 title="Step 1: pays and reads across groups"
+import dslab.lessons.sharded_bank.judge
+
+dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "transfers")
+
+# %% [markdown] name="bank-step-messages" tags=["explain"]
+# #### Step 2: lost and repeated messages
+#
+# Any message may now be lost, arrive late or arrive twice. Each request must still take effect exactly once.
+#
+# <details><summary>Hint: Who resends what?</summary>
+#
+# Whoever waits for an answer resends its message in `on_tick`. The receiver must answer a repeated message again,
+# without repeating its effect. Keep each client's latest number and result, as in your store.
+#
+# </details>
+#
+# <details><summary>Hint: A message arrives after its request is over.</summary>
+#
+# Let every message say which attempt it belongs to. If a late message can acquire a lock, somebody must notice and
+# release that lock.
+#
+# </details>
+
+# %% name="sharded-bank-check-messages" tags=["check"] points=1 title="Step 2: survives lost, late and repeated messages"
+import dslab.lessons.sharded_bank.judge
+
+dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "messages")
+
+# %% [markdown] name="bank-step-leaders" tags=["explain"]
+# #### Step 3: new leaders
+#
+# A leader may be replaced at any moment, also together with a lost or repeated message. Its successor may take 6,000 ms
+# to appear.
+#
+# <details><summary>Hint: What must the new leader know?</summary>
+#
+# Other groups rely on every vote and decision that the old leader has sent. Commit the record first, and send the
+# message from its `apply_` method.
+#
+# </details>
+#
+# <details><summary>Hint: May a group give up waiting?</summary>
+#
+# A coordinator may abort by committing that decision, unless it has already decided. A participant that has voted yes
+# must keep its lock until it learns the outcome, however long that takes.
+#
+# </details>
+
+# %% name="sharded-bank-check-leaders" tags=["check"] points=1 title="Step 3: survives changes of leader"
+import dslab.lessons.sharded_bank.judge
+
+dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "leaders")
+
+# %% [markdown] name="bank-step-moves" tags=["explain"]
+# #### Step 4: moving shards
+#
+# Implement `move`. Shards move during payments and back again, while a message or a leader is lost.
+#
+# <details><summary>Hint: What travels with a shard?</summary>
+#
+# A retry may reach the shard's new group, so the deduplication table must move with the balances. Either wait until the
+# shard is unlocked, or move its lock too. Keep a copy until the new group confirms that it has the shard.
+#
+# </details>
+#
+# <details><summary>Hint: A shard arrives twice, or cannot be found.</summary>
+#
+# Count each shard's moves, so that a group can recognise an old handover. What a group knows about another's shards may
+# be out of date, but it can always ask all three groups.
+#
+# </details>
+
+# %% name="sharded-bank-check-moves" tags=["check"] points=1 title="Step 4: moves shards while they are in use"
+import dslab.lessons.sharded_bank.judge
+
+dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "moves")
+
+# %% [markdown] name="bank-step-old-leader" tags=["explain"]
+# #### Step 5: an old leader
+#
+# The lane A0 or B0 is a leader that was replaced before the first request, but does not know it. It receives everything
+# that is sent to its group, and its messages carry the group's name.
+#
+# <details><summary>Hint: What can the old leader still do?</summary>
+#
+# It runs handlers on the initial state, but never an `apply_` method. Look for a handler that answers from what it
+# reads, such as a balance or the absence of a transaction.
+#
+# </details>
+
+# %% name="sharded-bank-check-old-leader" tags=["check"] points=1 title="Step 5: is not misled by an old leader"
+import dslab.lessons.sharded_bank.judge
+
+dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "old leader")
+
+# %% [markdown] name="bank-step-independence" tags=["explain"]
+# #### Step 6: independent groups
+#
+# One group goes down for good, 5,000 ms after any earlier request was sent. Requests that need this group may wait
+# forever, but the others must be answered.
+#
+# <details><summary>Hint: Why does an unrelated request wait?</summary>
+#
+# Look for a lock or queue that covers a whole group, for a move that stops other shards, and for a group that takes
+# part in requests without holding any of their shards.
+#
+# </details>
+
+# %% name="sharded-bank-check-independence" tags=["check"] points=1 title="Step 6: keeps serving while a group is down"
+import dslab.lessons.sharded_bank.judge
+
+dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "independence")
+
+# %% [markdown] name="bank-step-size" tags=["explain"]
+# #### Step 7: bounded state
+#
+# The check compares your snapshots after 24 requests and after 180. They must not grow with the number of requests.
+#
+# <details><summary>Hint: When may a group forget?</summary>
+#
+# A client's new request shows that its earlier ones are over. A coordinator may forget a commit once every participant
+# has confirmed it. It need not remember an abort at all, if it treats every unknown attempt as aborted.
+#
+# </details>
+
+# %% name="sharded-bank-check-size" tags=["check"] points=1 title="Step 7: keeps its snapshots small"
+import dslab.lessons.sharded_bank.judge
+
+dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "size")
+
+# %% [markdown] name="bank-step-mixed" tags=["explain"]
+# #### Step 8: everything mixed
+#
+# Moves and random requests now meet several faults at once. This step demands nothing new.
+#
+# <details><summary>Hint: Where do I start with a long run?</summary>
+#
+# The check has already removed the requests and faults that it could. For each remaining fault, ask which rule should
+# have made it harmless, and whether that rule still holds after a move.
+#
+# </details>
+
+# %% name="sharded-bank-check-mixed" tags=["check"] points=1 title="Step 8: survives mixed faults"
+import dslab.lessons.sharded_bank.judge
+
+dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "mixed")
+
+# %% [markdown] name="bank-step-raft" tags=["explain"]
+# #### Step 9: on Raft
+#
+# The same class now runs on three groups of three Raft servers, whose leaders crash or are cut off from their
+# followers. Nine servers do not fit into a lab's lanes, so a failed check lists their states instead.
+#
+# To run the bank on your own Raft as well, save [A whole Raft](whole-raft.ipynb), set `use_mine` to `True` and run the
+# next cell. The check tells you if the bank fails only on your Raft. Grading always uses the course's Raft.
+#
+# <details><summary>Hint: Why does only this step fail?</summary>
+#
+# For the first time, followers run your `apply_` methods too. Compare the states within one group. They differ if such
+# a method draws a random number, or reads an attribute that is not replicated.
+#
+# </details>
+
+# %% name="bank-raft" tags=["play"]
+use_mine = False
+
+dslab_own_raft = read_raft("whole-raft.ipynb") if use_mine else None
+
+# %% name="sharded-bank-check-raft" tags=["check"] points=1 title="Step 9: runs on three Raft groups"
+import dslab.lessons.sharded_bank.judge
+
+dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "raft", raft=dslab_own_raft)
+
+# %% [markdown] name="bank-own-task" tags=["play"]
+# ### Watch your bank
+#
+# This lab runs your class, and checks that its results are strictly serializable. Use it from your first payment
+# onwards. To add an old leader, pass `old="A0"` to `bank`.
+#
+# 1. Press *Request* and *Send* `pay x1 y1 30`.
+# 2. Press *Request* and *Send* `move x B`.
+
+# %% name="bank-own" tags=["play"] done=["answered('pay x1 y1 30')", "answered('move x B')"] fold=true
+Lab(bank(Server), seed=1, title="Your own bank")
+
+# %% [markdown] name="bank-summary" tags=["reflect"]
+# ### In short
+#
+# Replication turns a group of servers into one participant that keeps its promises, provided that each promise is in
+# the log before anybody hears of it. Locks that are held until the outcome is known then put the requests of all groups
+# in a single order. A request still waits while one of its groups is down, but a majority of that group is now enough
+# to end the wait.
+
+# %% [markdown] name="bank-reading" tags=["reading"]
+# ### Reading
+#
+# - Corbett and others, "Spanner: Google's Globally-Distributed Database" (2012), §2.1 and §4.2.1, on two-phase commit
+#   between Paxos groups.
+# - Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System" (1986), on
+#   presumed abort.
+# - The sharded stores in MIT's course 6.5840 and in the University of Washington's DSLabs add a service that decides
+#   where each shard belongs.
