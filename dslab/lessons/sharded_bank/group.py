@@ -129,7 +129,8 @@ class GroupNode(Node):
 
     def propose(self, kind: str, values: tuple[Any, ...]) -> None:
         """Notes a record for the host, as text, so that it shares nothing with the caller."""
-        _check_apply_method(type(self._group), str(kind), len(values))
+        logic: type = self._logic
+        _check_apply_method(logic, str(kind), len(values))
         record = repr((kind, *values))
         try:
             _read_record(record)

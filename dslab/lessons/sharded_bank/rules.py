@@ -117,7 +117,8 @@ def bank(server: type[Node], *, raft: type[Node] | None = None, old: str | None 
     names = [group + digit for group in GROUPS for digit in "123"] if raft else list(GROUPS)
     if old:
         names = sorted([*names, old])
-    classes = dict.fromkeys(names, hosted(server, raft))
+    host: type[Node] = hosted(server, raft)  # type: ignore[arg-type]  # mypy takes a class for unhashable
+    classes = dict.fromkeys(names, host)
     network = Network(latency=(5, 15))
     system = System(classes, clients=clients, client=Customer, network=network, always=[strictly_serializable])
     system.name = "bank"

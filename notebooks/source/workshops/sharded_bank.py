@@ -131,26 +131,34 @@ Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", s
 #         self.reply(client, number, self.count)
 # ```
 #
-# | you write | meaning |
-# |---|---|
-# | `replicated = ("count",)` | Names the attributes in the group's *snapshot*. Handlers may read them, but only `apply_` methods may change them. |
-# | `on_start(self)` | Sets every attribute to its initial value, and can neither send nor log. It runs again for each new leader, whose replicated attributes are then restored from the snapshot. |
-# | `on_client_request`, `on_prepare(self, sender, m)` | Handlers. A class `Prepare` with `@message` above it arrives in `on_prepare`, and `sender` is then a group's name. |
-# | `on_tick(self)` | A handler that runs every 100 to 200 ms. There are no other timers and no clock. |
-# | `apply_add(self, ...)` | Applies a record of the kind `"add"`. Its changes to the replicated attributes must depend only on those attributes and the record. |
-# | `describe(self)` | Returns a few words on the replicated state, such as `"x1=40 locked"`. The lab writes them on the group's lane whenever they change. |
+# You write these:
 #
-# | you use | meaning |
-# |---|---|
-# | `self.name`, `self.random` | The group's name, and a source of random numbers that differs from server to server. |
-# | `self.log("add", *values)` | Proposes a record, and returns before it is applied. The values must be literals: numbers, strings, `True`, `False`, `None`, and plain tuples, lists, dicts and sets of these. To log the fields of a message, pass `*m`. |
-# | `self.send(group, m)` | Sends a message to a group's leader. If that is your own group, the handler runs as soon as the current method returns. |
-# | `self.reply(client, number, result)` | Sends a client its result. |
-# | `self.redirect(client, number, group)` | Makes the client ask another group at once. |
+# - `replicated = ("count",)`: names the attributes in the group's *snapshot*. Handlers may read them, but only `apply_`
+#   methods may change them.
+# - `on_start(self)`: sets every attribute to its initial value, and can neither send nor log. It runs again for each
+#   new leader, whose replicated attributes are then restored from the snapshot.
+# - `on_client_request`, `on_prepare(self, sender, m)`: the handlers for requests and messages. A class `Prepare` with
+#   `@message` above it arrives in `on_prepare`, and `sender` is then a group's name.
+# - `on_tick(self)`: a handler that runs every 100 to 200 ms. There are no other timers and no clock.
+# - `apply_add(self, ...)`: applies a record of the kind `"add"`. Its changes to the replicated attributes must depend
+#   only on those attributes and the record.
+# - `describe(self)`: returns a few words on the replicated state, such as `"x1=40 locked"`. The lab writes them on the
+#   group's lane whenever they change.
 #
-# An `apply_` method may log, send, reply and redirect too, but these calls have an effect only at the leader. Replicated
-# attributes may hold the same kinds of value as a node's `durable` attributes. To label a message's arrow in the lab,
-# give its class a line such as `label = "lock {shard}?"`.
+# You can use these:
+#
+# - `self.name`, `self.random`: the group's name, and a source of random numbers that differs from server to server.
+# - `self.log("add", *values)`: proposes a record, and returns before it is applied. The values must be literals:
+#   numbers, strings, `True`, `False`, `None`, and plain tuples, lists, dicts and sets of these. To log the fields of a
+#   message, pass `*m`.
+# - `self.send(group, m)`: sends a message to a group's leader. If that is your own group, the handler runs as soon as
+#   the current method returns.
+# - `self.reply(client, number, result)`: sends a client its result.
+# - `self.redirect(client, number, group)`: makes the client ask another group at once.
+#
+# An `apply_` method may log, send, reply and redirect too, but these calls have an effect only at the leader.
+# Replicated attributes may hold the same kinds of value as a node's `durable` attributes. To label a message's arrow in
+# the lab, give its class a line such as `label = "lock {shard}?"`.
 #
 # #### System model
 #
@@ -167,12 +175,15 @@ Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", s
 #
 # #### What must hold
 #
-# | property | meaning |
-# |---|---|
-# | Strictly serializable | The results look as if a single bank had run each request once, at some moment between its start and its reply. |
-# | Requests are answered | A client gets its result within 5,000 ms after it sent the request or the last fault ended, whichever is later. |
-# | Independent groups | While a group is down for good, a request is still answered if its shards are in running groups and no waiting request uses them. You may therefore lock whole shards. A shard stays in its group until a `move` takes it elsewhere. |
-# | Bounded state | The three snapshots together hold at most 20 more values after 180 requests than after 24. Every key, item and container counts as a value, and so does every 20 characters of a long string or number. |
+# - **Strictly serializable.** The results look as if a single bank had run each request once, at some moment between
+#   its start and its reply.
+# - **Requests are answered.** A client gets its result within 5,000 ms after it sent the request or the last fault
+#   ended, whichever is later.
+# - **Independent groups.** While a group is down for good, a request is still answered if its shards are in running
+#   groups and no waiting request uses them. You may therefore lock whole shards. A shard stays in its group until a
+#   `move` takes it elsewhere.
+# - **Bounded state.** The three snapshots together hold at most 20 more values after 180 requests than after 24. Every
+#   key, item and container counts as a value, and so does every 20 characters of a long string or number.
 #
 # The checks know nothing about your design. They play a few requests, and then repeat them with a fault at each message
 # that your bank has sent, and with some pairs of faults. Unless a group stays down, a run ends with a read of the
