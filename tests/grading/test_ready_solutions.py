@@ -49,8 +49,11 @@ def test_imported_answers_earn_nothing(name):
     assignment = assignment_of(hand_in_of(instructors(name)), name)
     result, flagged = graded(assignment, read_notebook(IMPORTED / f"{name[:2]}.ipynb"))
     assert result["points"] == 0
-    assert flagged == [answer.id for answer in assignment.answers]
-    assert all("calls a ready-made solution" in check["message"] for check in result["checks"] if not check["hidden"])
+    # The notebooks lack these exercises, for which `build --check` tries answers that only call the solutions.
+    lacking = ("ring-property", "ring-server", "paxos-property", "paxos-acceptor", "paxos-proposer", "chord-lookup")
+    assert flagged == [answer.id for answer in assignment.answers if answer.exercise not in lacking]
+    visible = [check for check in result["checks"] if not check["hidden"] and check["exercise"] not in lacking]
+    assert all("calls a ready-made solution" in check["message"] for check in visible)
 
 
 @pytest.mark.parametrize(("answer", "honest"), [
