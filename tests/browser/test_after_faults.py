@@ -116,7 +116,7 @@ def test_operation_numbers_of_two_views_are_told_apart(page: Page) -> None:
 
 def test_a_lookup_with_an_unanswered_query_counts_answers(page: Page) -> None:
     show_after(page, "chord_and_kademlia/kademlia-own", 202)
-    expect(page.locator(".dslab-lab")).to_contain_text("Lookup done: n15 owns key 200")
+    expect(page.locator(".dslab-lab")).to_contain_text("result=n15) to c1")
     hops = page.get_by_role("list", name="Hops")
     expect(hops.get_by_role("button", name=re.compile(r"^Hop \d"))).to_have_count(3)
     expect(hops.get_by_role("button", name=re.compile("^Failed hop: n16.*no answer$"))).to_have_count(1)

@@ -151,7 +151,9 @@ def test_grade_names_each_unanswered_exercise_once_below_its_part():
     finally:
         worker.close()
     assert lines[0].startswith("3.") and any(line.startswith("3.4 ") and line.count("3.4") == 1 for line in lines)
-    assert sum(line.endswith(": not answered yet") for line in lines) == lines[-1].count(",") + 1
+    required = lines[-1].count(",") + 1  # the last line leaves out the elective exercise of part 3.6
+    assert sum(line.endswith(": not answered yet") for line in lines) == required + 1
+    assert "commit-wait" not in lines[-1]
 
 
 @pytest.mark.parametrize("is_packed", [False, True])
@@ -204,4 +206,4 @@ def test_a_notebook_and_a_zip_that_differ_are_both_graded_and_grade_says_so(expo
     assert [found.read() for found in find_hand_ins([path])] == [b"loose", b"zipped", b"zipped", b"loose"]
     cli.main([str(path), f"--assignment={NOTEBOOKS / '00-start-here.ipynb'}", f"--out={path.with_name('reports')}"])
     said = capsys.readouterr().err
-    assert said.count("differ, so each is graded") == 1 and another[:8] not in said
+    assert said.count("seem to be from the same student, and each is graded") == 1 and another[:8] not in said

@@ -16,7 +16,7 @@ class Prepare:
 class Vote:
     attempt: int
     shard: str
-    ticket: int     # names this grant of the lock; 0 is a refusal
+    ticket: int  # names this grant of the lock; 0 is a refusal
     money: dict
     label = ("{ticket=0?}{shard} is busy", "yes for {shard}")
 
@@ -26,7 +26,7 @@ class Decide:
     attempt: int
     shard: str
     ticket: int
-    money: dict     # the new balances; empty for an abort
+    money: dict  # the new balances; empty for an abort
     label = ("{money?}commit {shard}", "abort {shard}")
 
 
@@ -59,15 +59,21 @@ class Bank(Group):
     replicated = ("shards", "homes", "locks", "running", "leaving", "count")
 
     def on_start(self):
-        self.shards = {shard: {"money": {one: OPENING for one in ACCOUNTS if one[0] == shard}, "sessions": {}}
-                       for shard, home in HOMES.items() if home == self.name}
+        self.shards = {
+            shard: {"money": {one: OPENING for one in ACCOUNTS if one[0] == shard}, "sessions": {}}
+            for shard, home in HOMES.items()
+            if home == self.name
+        }
         self.homes = {shard: (0, home) for shard, home in HOMES.items()}  # the newest move that it knows of
         self.locks, self.running, self.leaving, self.count = {}, {}, {}, 0
         self.again = {}  # requests to try again; if the leader loses them, their clients still retry
 
     def describe(self):
-        return "; ".join(f"{shard}1={held['money'][shard + '1']}" + " locked" * (shard in self.locks)
-                         for shard, held in self.shards.items() if shard != "w")
+        return "; ".join(
+            f"{shard}1={held['money'][shard + '1']}" + " locked" * (shard in self.locks)
+            for shard, held in self.shards.items()
+            if shard != "w"
+        )
 
     def on_client_request(self, sender, m):
         shard = parse(m.command).shards[0]

@@ -1,5 +1,6 @@
 """The nodes that run a student's `Group`, the workshop's example banks, and the student's own Raft."""
 
+import ast
 import json
 import re
 from collections import defaultdict
@@ -118,8 +119,8 @@ def test_only_the_careless_example_loses_money(careless):
 def test_judge_is_tested_on_the_workshops_model_answer():
     cells = read_source(NOTEBOOKS / "source" / "workshops" / "sharded_bank.py").cells
     [answer] = [cell.text for cell in cells if cell.name == "sharded-bank-exercise"]
-    code = re.sub(r"(?m)^ *### .*\n", "", answer)
-    assert RIGHT["model"].rstrip().endswith(code.rstrip())
+    in_workshop = ast.unparse(ast.parse(answer))
+    assert ast.unparse(ast.parse(RIGHT["model"])).endswith(in_workshop)
 
 
 def saved_notebook(folder, answer):
