@@ -675,7 +675,7 @@ dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "raft", raft
 # 1. Press *Request* and *Send* `pay x1 y1 30`.
 # 2. Press *Request* and *Send* `move x B`.
 
-# %% name="bank-own" tags=["play"] done=["answered('pay x1 y1 30')", "answered('move x B')"] fold=true
+# %% name="bank-own" tags=["play"] done=["answered('pay x1 y1 30')", "answered('move x B')"]
 Lab(bank(Server), seed=1, title="Your own bank")
 
 # %% [markdown] name="bank-summary" tags=["reflect"]
