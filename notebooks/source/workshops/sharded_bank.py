@@ -9,7 +9,7 @@
 #
 # Finish [A whole Raft](whole-raft.ipynb) and [part 3.5](../03-storage.ipynb#transfer) first. The second half of
 # [Your own store](your-store.ipynb#shards) is a short preparation for moving shards. We estimate ten hours, for 100 to
-# 250 lines of code.
+# 300 lines of code.
 
 # %% name="sharded-bank-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
@@ -154,11 +154,14 @@ Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", s
 # - `self.send(group, m)`: sends a message to a group's leader. If that is your own group, the handler runs as soon as
 #   the current method returns.
 # - `self.reply(client, number, result)`: sends a client its result.
-# - `self.redirect(client, number, group)`: makes the client ask another group at once.
+# - `self.redirect(client, number, group)`: makes the client ask that group at once, and restarts its 300 ms. The client
+#   ignores a redirect to the group that it asked last.
 #
 # An `apply_` method may log, send, reply and redirect too, but these calls have an effect only at the leader.
-# Replicated attributes may hold the same kinds of value as a node's `durable` attributes. To label a message's arrow in
-# the lab, give its class a line such as `label = "lock {shard}?"`.
+# Replicated attributes may hold the same kinds of value as a node's `durable` attributes. As in a node, your methods may
+# not change global variables, call `hash` or use the modules `time` and `random`.
+#
+# To label a message's arrow in the lab, give its class a line such as `label = "lock {shard}?"`.
 #
 # #### System model
 #
@@ -171,7 +174,7 @@ Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", s
 #   also be lost, delayed or duplicated. Nobody lies.
 # - In steps 1 to 8, each group is one node, which commits one record every 10 ms. A crash and a restart of that node
 #   stand for a change of leader. A group may be without a leader for 6,000 ms.
-# - During grading, your code may compute for 40 seconds per check.
+# - During grading, your code may compute for 40 seconds per check, and for four minutes in all.
 #
 # #### What must hold
 #
@@ -181,7 +184,7 @@ Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", s
 #   ended, whichever is later.
 # - **Independent groups.** While a group is down for good, a request is still answered if its shards are in running
 #   groups and no waiting request uses them. You may therefore lock whole shards. A shard stays in its group until a
-#   `move` takes it elsewhere.
+#   `move` takes it elsewhere, and a `move` to the group that is down may wait forever.
 # - **Bounded state.** The three snapshots together hold at most 20 more values after 180 requests than after 24. Every
 #   key, item and container counts as a value, and so does every 20 characters of a long string or number.
 #
@@ -195,6 +198,11 @@ Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", s
 # %% name="sharded-bank-exercise" tags=["exercise"] points=9 learned="Three replicated groups can act as one bank, even while their leaders change and their shards move."
 ### BEGIN SOLUTION
 ### STUB # Define your messages here.
+# This design is two-phase commit with presumed abort. The group that holds a request's first shard coordinates it.
+RETRY_CHANCE = 0.6  # per tick, so that two requests that have aborted each other do not keep colliding
+REFUSED = 0  # the ticket of a vote against an attempt
+
+
 @message
 class Prepare:
     attempt: int
@@ -206,7 +214,7 @@ class Prepare:
 class Vote:
     attempt: int
     shard: str
-    ticket: int     # names this grant of the lock; 0 is a refusal
+    ticket: int  # names this grant of the lock, since a late Prepare can acquire it again for the same attempt
     money: dict
     label = ("{ticket=0?}{shard} is busy", "yes for {shard}")
 
@@ -216,7 +224,7 @@ class Decide:
     attempt: int
     shard: str
     ticket: int
-    money: dict     # the new balances; empty for an abort
+    money: dict  # the new balances, or empty for an abort
     label = ("{money?}commit {shard}", "abort {shard}")
 
 
@@ -249,32 +257,51 @@ class Taken:
 class Bank(Group):
     ### BEGIN SOLUTION
     ### STUB replicated = ()
-    replicated = ("shards", "homes", "locks", "running", "leaving", "count")
+    replicated = ("shards", "homes", "versions", "locks", "attempts", "leaving", "last_id")
     ### END SOLUTION
 
     def on_start(self):
         ### BEGIN SOLUTION
-        self.shards = {shard: {"money": {one: OPENING for one in ACCOUNTS if one[0] == shard}, "sessions": {}}
-                       for shard, home in HOMES.items() if home == self.name}
-        self.homes = {shard: (0, home) for shard, home in HOMES.items()}  # the newest move that it knows of
-        self.locks, self.running, self.leaving, self.count = {}, {}, {}, 0
-        self.again = {}  # requests to try again; if the leader loses them, their clients still retry
+        self.shards = {}
+        for shard, home in HOMES.items():
+            if home == self.name:
+                money = {account: OPENING for account in ACCOUNTS if account.startswith(shard)}
+                # Each client's latest number and result belong to the shard, because a retry follows it when it moves.
+                self.shards[shard] = {"money": money, "sessions": {}}
+        self.homes = dict(HOMES)  # may be out of date, since only two groups hear of a move
+        self.versions = dict.fromkeys(HOMES, 0)  # how often each shard has moved, as far as this group knows
+        self.locks = {}  # shard -> (coordinator, attempt, ticket)
+        self.attempts = {}  # the unfinished attempts that this group coordinates, by their ids
+        self.leaving = {}  # the handovers that are not confirmed yet, by shard
+        self.last_id = 0  # numbers both attempts and tickets
+        # A new leader may lose these requests, because their clients retry anyway.
+        self.postponed = {}
         ### END SOLUTION
 
     def describe(self):
         ### BEGIN SOLUTION
         ### STUB return ""
-        return "; ".join(f"{shard}1={held['money'][shard + '1']}" + " locked" * (shard in self.locks)
-                         for shard, held in self.shards.items() if shard != "w")
+        labels = []
+        for shard, contents in self.shards.items():
+            if shard == "w":  # a lane has little room, and few runs use this shard
+                continue
+            account = f"{shard}1"
+            balance = contents["money"][account]
+            label = f"{account}={balance}"
+            if shard in self.locks:
+                label += " locked"
+            labels.append(label)
+        return "; ".join(labels)
         ### END SOLUTION
 
     def on_client_request(self, sender, m):
         ### BEGIN SOLUTION
+        # Handlers decide nothing, because they may run at an old leader. A wrong redirect only costs time.
         shard = parse(m.command).shards[0]
         if shard in self.shards:
             self.log("request", sender, m.number, m.command)
         else:
-            self.redirect(sender, m.number, self.homes[shard][1])
+            self.redirect(sender, m.number, self.homes[shard])
 
     def on_prepare(self, sender, m):
         if m.shard in self.shards:
@@ -290,135 +317,215 @@ class Bank(Group):
         self.log("done", sender, *m)
 
     def on_handover(self, sender, m):
-        self.log("install", sender, *m)
+        self.log("handover", sender, *m)
 
     def on_taken(self, sender, m):
-        self.log("forget", *m)
+        self.log("taken", *m)
 
     def on_tick(self):
-        for client in list(self.again):
-            if self.random.random() < 0.6:
-                self.log("request", client, *self.again.pop(client))
-        for attempt in self.running:
-            self.push(attempt, everywhere=True)
+        """Resends whatever is unfinished, which repairs both a lost message and a change of leader."""
+        for client in list(self.postponed):
+            if self.random.random() < RETRY_CHANCE:
+                number, command = self.postponed.pop(client)
+                self.log("request", client, number, command)
+        for attempt, progress in self.attempts.items():
+            if progress["decided"]:
+                self.send_commits(attempt)
+            else:
+                # A shard that stays silent may have moved without this group's knowledge.
+                self.send_prepares(attempt, to_all_groups=True)
+        # A repeated vote also asks for the outcome, which is how a lock that nobody wants is released.
         for shard in self.locks:
-            self.vote(shard)
-        for to, *parcel in self.leaving.values():
-            self.send(to, Handover(*parcel))
+            self.send_vote(shard)
+        for shard in self.leaving:
+            self.send_handover(shard)
 
-    # ---- the coordinator
+    # The coordinator
 
     def apply_request(self, client, number, command):
-        asked = parse(command)
-        shard = asked.shards[0]
-        if shard not in self.shards:
-            return self.redirect(client, number, self.homes[shard][1])
-        newest, result = self.shards[shard]["sessions"].get(client, (0, None))
-        if number <= newest:
-            return self.reply(client, newest, result)
-        undecided = [run for run in self.running.values() if not run["decided"]]
-        if any(run["request"][:2] == (client, number) for run in undecided):
+        request = parse(command)
+        shard = request.shards[0]
+        if shard not in self.shards:  # it has left since the handler ran
+            self.redirect(client, number, self.homes[shard])
             return
-        if shard in self.locks or any(parse(run["request"][2]).shards[0] == shard for run in undecided):
-            self.again[client] = number, command
-        elif asked.do == "move":
-            self.give(shard, asked.to, client, number)
+        sessions = self.shards[shard]["sessions"]
+        latest_number, latest_result = sessions.get(client, (0, None))
+        if number <= latest_number:
+            self.reply(client, latest_number, latest_result)
+            return
+        undecided = [progress for progress in self.attempts.values() if not progress["decided"]]
+        if any(progress["client"] == client and progress["number"] == number for progress in undecided):
+            return  # a second attempt at this request could commit too
+        # An attempt stores its result in its first shard, which must therefore stay even before it is locked.
+        is_reserved = any(progress["shards"][0] == shard for progress in undecided)
+        if shard in self.locks or is_reserved:
+            self.postponed[client] = number, command
+        elif request.do == "move":
+            self.move(shard, request.to, client, number)
         else:
-            self.count += 1
-            self.running[self.count] = {"request": (client, number, command), "votes": {}, "decided": False}
-            self.push(self.count)
+            self.begin(client, number, command)
 
-    def push(self, attempt, everywhere=False):
-        run = self.running[attempt]
-        for shard in dict.fromkeys(parse(run["request"][2]).shards):
-            if run["decided"] and shard in run["votes"]:
-                group, ticket, money = run["votes"][shard]
-                self.send(group, Decide(attempt, shard, ticket, money))
-            elif not run["decided"] and shard not in run["votes"]:
-                for group in GROUPS if everywhere else [self.homes[shard][1]]:
+    def begin(self, client, number, command):
+        self.last_id += 1
+        attempt = self.last_id
+        # A request may name a shard twice, but needs only one vote for it.
+        shards = list(dict.fromkeys(parse(command).shards))
+        self.attempts[attempt] = {
+            "client": client,
+            "number": number,
+            "command": command,
+            "shards": shards,
+            "votes": {},
+            "decided": False,
+        }
+        self.send_prepares(attempt)
+
+    def send_prepares(self, attempt, to_all_groups=False):
+        progress = self.attempts[attempt]
+        for shard in progress["shards"]:
+            if shard not in progress["votes"]:
+                groups = GROUPS if to_all_groups else [self.homes[shard]]
+                for group in groups:
                     self.send(group, Prepare(attempt, shard))
 
     def apply_vote(self, group, attempt, shard, ticket, money):
-        run = self.running.get(attempt)
-        if run and not run["decided"] and shard not in run["votes"]:
-            if not ticket:
-                return self.abort(attempt)
-            run["votes"][shard] = group, ticket, money
-            if len(run["votes"]) == len(set(parse(run["request"][2]).shards)):
-                self.decide(attempt)
-        elif ticket and (not run or run["votes"].get(shard, ())[:2] != (group, ticket)):
-            self.send(group, Decide(attempt, shard, ticket, {}))
+        progress = self.attempts.get(attempt)
+        is_awaited = progress is not None and not progress["decided"] and shard not in progress["votes"]
+        if not is_awaited:
+            # An attempt commits only the grants that it has counted, so any other grant can be released.
+            if ticket != REFUSED and not self.has_counted(group, attempt, shard, ticket):
+                self.send(group, Decide(attempt, shard, ticket, {}))
+        elif ticket == REFUSED:
+            # Waiting for the lock could deadlock with a request that takes the same shards in another order.
+            self.abort(attempt)
+        else:
+            progress["votes"][shard] = {"group": group, "ticket": ticket, "money": money}
+            if len(progress["votes"]) == len(progress["shards"]):
+                self.commit(attempt)
+
+    def has_counted(self, group, attempt, shard, ticket):
+        """Tells whether the attempt still holds the vote for this grant of the shard's lock."""
+        if attempt not in self.attempts:
+            return False
+        vote = self.attempts[attempt]["votes"].get(shard)
+        return vote is not None and vote["group"] == group and vote["ticket"] == ticket
 
     def abort(self, attempt):
-        run = self.running.pop(attempt)
-        self.again[run["request"][0]] = run["request"][1:]
-        for shard, (group, ticket, _) in run["votes"].items():
-            self.send(group, Decide(attempt, shard, ticket, {}))
+        # An abort can be forgotten at once, because `apply_vote` treats an unknown attempt as aborted.
+        progress = self.attempts.pop(attempt)
+        client = progress["client"]
+        self.postponed[client] = progress["number"], progress["command"]
+        for shard, vote in progress["votes"].items():
+            self.send(vote["group"], Decide(attempt, shard, vote["ticket"], {}))
 
-    def decide(self, attempt):
-        run = self.running[attempt]
-        client, number, command = run["request"]
-        do, shards, accounts, amount, _ = parse(command)
-        money = {shard: vote[2] for shard, vote in run["votes"].items()}
-        result = [money[one[0]][one] for one in accounts]
-        if do == "pay" and (result := result[0] >= amount):
-            money[shards[0]][accounts[0]] -= amount
-            money[shards[1]][accounts[1]] += amount
-        run["decided"] = True
-        self.shards[shards[0]]["sessions"][client] = number, result
+    def commit(self, attempt):
+        # All of the request's shards are locked now, so this is its moment in the serial order.
+        progress = self.attempts[attempt]
+        request = parse(progress["command"])
+        result = self.execute(request, progress["votes"])
+        progress["decided"] = True
+        client = progress["client"]
+        number = progress["number"]
+        first_shard = request.shards[0]
+        self.shards[first_shard]["sessions"][client] = number, result
         self.reply(client, number, result)
-        self.push(attempt)
+        self.send_commits(attempt)
+
+    def execute(self, request, votes):
+        """Returns the result of a read or a payment, and leaves the new balances in `votes`."""
+        money = {shard: vote["money"] for shard, vote in votes.items()}
+        if request.do == "read":
+            return [money[shard][account] for shard, account in zip(request.shards, request.accounts, strict=True)]
+        payer_shard, payee_shard = request.shards
+        payer, payee = request.accounts
+        if money[payer_shard][payer] < request.amount:
+            return False
+        money[payer_shard][payer] -= request.amount
+        money[payee_shard][payee] += request.amount
+        return True
+
+    def send_commits(self, attempt):
+        progress = self.attempts[attempt]
+        for shard in progress["shards"]:
+            vote = progress["votes"].get(shard)
+            if vote is not None:  # otherwise, this shard has already confirmed the commit
+                self.send(vote["group"], Decide(attempt, shard, vote["ticket"], vote["money"]))
 
     def apply_done(self, group, attempt, shard, ticket):
-        run = self.running.get(attempt)
-        if run and run["decided"] and run["votes"].get(shard, ())[:2] == (group, ticket):
-            del run["votes"][shard]
-            if not run["votes"]:
-                del self.running[attempt]
+        if not self.has_counted(group, attempt, shard, ticket):
+            return
+        progress = self.attempts[attempt]
+        if progress["decided"]:
+            del progress["votes"][shard]
+            # If a commit were forgotten any earlier, a participant that asks again would be told to abort.
+            if not progress["votes"]:
+                del self.attempts[attempt]
 
-    # ---- a participant
+    # A participant
 
     def apply_prepare(self, coordinator, attempt, shard):
         if shard not in self.shards:
             return
         if shard not in self.locks:
-            self.count += 1
-            self.locks[shard] = coordinator, attempt, self.count
-        if self.locks[shard][:2] == (coordinator, attempt):
-            self.vote(shard)
+            self.last_id += 1
+            self.locks[shard] = coordinator, attempt, self.last_id
+        lock_coordinator, lock_attempt, _ = self.locks[shard]
+        if lock_coordinator == coordinator and lock_attempt == attempt:
+            self.send_vote(shard)
         else:
-            self.send(coordinator, Vote(attempt, shard, 0, {}))
+            self.send(coordinator, Vote(attempt, shard, REFUSED, {}))
 
-    def vote(self, shard):
+    def send_vote(self, shard):
         coordinator, attempt, ticket = self.locks[shard]
-        self.send(coordinator, Vote(attempt, shard, ticket, self.shards[shard]["money"]))
+        money = self.shards[shard]["money"]
+        self.send(coordinator, Vote(attempt, shard, ticket, money))
 
     def apply_decide(self, coordinator, attempt, shard, ticket, money):
+        # A decision counts only for the grant that it names, so a repeated commit cannot overwrite newer balances.
         if self.locks.get(shard) == (coordinator, attempt, ticket):
             self.shards[shard]["money"].update(money)
             del self.locks[shard]
+        # A repeated commit is confirmed again, since the first confirmation may have been lost.
         if money:
             self.send(coordinator, Done(attempt, shard, ticket))
 
-    # ---- moves
+    # Moving a shard
 
-    def give(self, shard, to, client, number):
+    def move(self, shard, to, client, number):
         self.shards[shard]["sessions"][client] = number, "ok"
         if to == self.name:
-            return self.reply(client, number, "ok")
-        version = self.homes[shard][0] + 1
-        self.homes[shard] = version, to
-        self.leaving[shard] = to, shard, version, self.shards.pop(shard), client, number
-        self.send(to, Handover(*self.leaving[shard][1:]))
+            self.reply(client, number, "ok")
+            return
+        self.homes[shard] = to
+        self.versions[shard] += 1
+        contents = self.shards.pop(shard)
+        # Until the new group confirms the handover, this may be the only copy of the shard.
+        self.leaving[shard] = {
+            "to": to,
+            "version": self.versions[shard],
+            "contents": contents,
+            "client": client,
+            "number": number,
+        }
+        self.send_handover(shard)
 
-    def apply_install(self, sender, shard, version, contents, client, number):
-        if version > self.homes[shard][0]:
-            self.shards[shard], self.homes[shard] = contents, (version, self.name)
+    def send_handover(self, shard):
+        parcel = self.leaving[shard]
+        handover = Handover(shard, parcel["version"], parcel["contents"], parcel["client"], parcel["number"])
+        self.send(parcel["to"], handover)
+
+    def apply_handover(self, sender, shard, version, contents, client, number):
+        # A late copy must not bring back a shard that has since changed or moved on.
+        if version > self.versions[shard]:
+            self.shards[shard] = contents
+            self.homes[shard] = self.name
+            self.versions[shard] = version
             self.reply(client, number, "ok")
         self.send(sender, Taken(shard, version))
 
-    def apply_forget(self, shard, version):
-        if shard in self.leaving and self.leaving[shard][2] == version:
+    def apply_taken(self, shard, version):
+        # The shard may have returned and left again, and a late confirmation must not discard that newer copy.
+        if shard in self.leaving and self.leaving[shard]["version"] == version:
             del self.leaving[shard]
         ### END SOLUTION
 
@@ -505,7 +612,7 @@ dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "transfers")
 # <details><summary>Hint: Who resends what?</summary>
 #
 # Whoever waits for an answer resends its message in `on_tick`. The receiver must answer a repeated message again,
-# without repeating its effect. Keep each client's latest number and result, as in your store.
+# without repeating its effect. Keep each client's latest number and result, as you did in *A whole Raft*.
 #
 # </details>
 #
@@ -651,8 +758,9 @@ dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "mixed")
 #
 # <details><summary>Hint: Why does only this step fail?</summary>
 #
-# For the first time, followers run your `apply_` methods too. Compare the states within one group. They differ if such
-# a method draws a random number, or reads an attribute that is not replicated.
+# For the first time, followers run your `apply_` methods too. Compare the states within one group. A follower may be a
+# few records behind, but any other difference means that such a method draws a random number, or depends on an attribute
+# that is not replicated.
 #
 # </details>
 

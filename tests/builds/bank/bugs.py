@@ -2,6 +2,7 @@
 
 import linecache
 import sys
+from ast import literal_eval
 from pathlib import Path
 from types import ModuleType
 from typing import NamedTuple
@@ -35,48 +36,49 @@ class Bug(NamedTuple):
         return text
 
 
-REPLICATED = '("shards", "homes", "locks", "running", "leaving", "count")'
+REPLICATED = '("shards", "homes", "versions", "locks", "attempts", "leaving", "last_id")'
 ON_VOTE = '        self.log("vote", sender, *m)\n'
 ON_REQUEST = '        if shard in self.shards:\n            self.log("request"'
+ON_START = "        self.postponed = {}\n"
+INSTALL = "            self.shards[shard] = contents\n"
+IS_NEWER = "if version > self.versions[shard]:"
+IS_BUSY = "if shard in self.locks or is_reserved:"
+IS_UNCOUNTED = "if ticket != REFUSED and not self.has_counted(group, attempt, shard, ticket):"
+RESEND_PREPARES = "                self.send_prepares(attempt, to_all_groups=True)\n"
 
 
-def without(name):
-    return [(REPLICATED, REPLICATED.replace(f'"{name}", ', ""))]
+def without(*names):
+    remaining = tuple(name for name in literal_eval(REPLICATED) if name not in names)
+    return [(REPLICATED, repr(remaining))]
+
+
+def before(anchor, lines):
+    return anchor, lines + anchor
+
+
+def after(anchor, lines):
+    return anchor, anchor + lines
 
 
 BUGS = {
     "lock taken outside the log": Bug(
-        "transfers", [('            self.log("prepare", sender, *m)', "            self.apply_prepare(sender, *m)")]
+        "transfers", [('self.log("prepare", sender, *m)', "self.apply_prepare(sender, *m)")]
     ),
     "reads take no locks": Bug(
         "transfers",
         [
-            (
+            before(
                 "        if shard not in self.locks:\n",
                 "        if attempt < 0:\n"
-                "            return self.send(coordinator, Vote(attempt, shard, -1, self.shards[shard]['money']))\n"
-                "        if shard not in self.locks:\n",
+                "            return self.send(coordinator, Vote(attempt, shard, -1, self.shards[shard]['money']))\n",
             ),
-            (
-                "            self.running[self.count] = {",
-                "            attempt = -self.count if asked.do == 'read' else self.count\n"
-                "            self.running[attempt] = {",
-            ),
-            ("self.push(self.count)", "self.push(attempt)"),
+            ("attempt = self.last_id", "attempt = -self.last_id if parse(command).do == 'read' else self.last_id"),
         ],
     ),
     "waits for locks in any order (deadlock)": Bug(
-        "transfers", [("        else:\n            self.send(coordinator, Vote(attempt, shard, 0, {}))\n", "")]
+        "transfers", [("self.send(coordinator, Vote(attempt, shard, REFUSED, {}))", "pass")]
     ),
-    "abort releases no lock": Bug(
-        "transfers",
-        [
-            (
-                "        if self.locks.get(shard) == (coordinator, attempt, ticket):",
-                "        if money and self.locks.get(shard) == (coordinator, attempt, ticket):",
-            )
-        ],
-    ),
+    "abort releases no lock": Bug("transfers", [("if self.locks.get(shard)", "if money and self.locks.get(shard)")]),
     "repeated commit is applied again": Bug(
         "messages",
         [
@@ -90,25 +92,18 @@ BUGS = {
     "late prepare keeps its lock for ever": Bug(
         "messages",
         [
-            ("        for shard in self.locks:\n            self.vote(shard)\n", ""),
-            (
-                '        elif ticket and (not run or run["votes"].get(shard, ())[:2] != (group, ticket)):',
-                "        elif ticket and not run and attempt in self.aborted:",
-            ),
-            (
-                "        run = self.running.pop(attempt)\n",
-                "        run = self.running.pop(attempt)\n        self.aborted.add(attempt)\n",
-            ),
-            ("        self.again = {}", "        self.aborted = set()\n        self.again = {}"),
+            ("        for shard in self.locks:\n            self.send_vote(shard)\n", ""),
+            (IS_UNCOUNTED, "if ticket != REFUSED and progress is None and attempt in self.aborted:"),
+            after("        progress = self.attempts.pop(attempt)\n", "        self.aborted.add(attempt)\n"),
+            after(ON_START, "        self.aborted = set()\n"),
         ],
     ),
     "decision forgotten before it is acknowledged": Bug(
         "messages",
         [
-            (
-                "        self.reply(client, number, result)\n        self.push(attempt)\n",
-                "        self.reply(client, number, result)\n        self.push(attempt)\n"
-                "        del self.running[attempt]\n",
+            after(
+                "        self.reply(client, number, result)\n        self.send_commits(attempt)\n",
+                "        del self.attempts[attempt]\n",
             )
         ],
     ),
@@ -116,15 +111,14 @@ BUGS = {
     "decision announced before it is logged": Bug(
         "leaders",
         [
-            (
+            after(
                 ON_VOTE,
-                ON_VOTE
-                + """        run = self.running.get(m.attempt)
-        if run and m.ticket and not run["decided"] and parse(run["request"][2]).do == "pay":
-            _, shards, accounts, amount, _ = parse(run["request"][2])
-            if {*run["votes"], m.shard} == set(shards) and sender != self.name and m.shard == shards[1] != shards[0] \\
-                    and run["votes"][shards[0]][2][accounts[0]] >= amount:
-                self.send(sender, Decide(*m[:3], m.money | {accounts[1]: m.money[accounts[1]] + amount}))
+                """        progress = self.attempts.get(m.attempt)
+        if progress and m.ticket and not progress["decided"] and parse(progress["command"]).do == "pay":
+            _, (payer_shard, payee_shard), (payer, payee), amount, _ = parse(progress["command"])
+            is_last = m.shard == payee_shard != payer_shard and payer_shard in progress["votes"]
+            if is_last and sender != self.name and progress["votes"][payer_shard]["money"][payer] >= amount:
+                self.send(sender, Decide(*m[:3], m.money | {payee: m.money[payee] + amount}))
 """,
             )
         ],
@@ -132,84 +126,57 @@ BUGS = {
     "snapshot omits sessions": Bug(
         "leaders",
         [
-            ('self.shards[shard]["sessions"].get(client, (0, None))', "self.sessions[shard].get(client, (0, None))"),
-            ('self.shards[shards[0]]["sessions"][client]', "self.sessions[shards[0]][client]"),
+            ('sessions = self.shards[shard]["sessions"]', "sessions = self.sessions[shard]"),
+            ('self.shards[first_shard]["sessions"][client]', "self.sessions[first_shard][client]"),
             (
                 'self.shards[shard]["sessions"][client] = number, "ok"',
                 'self.sessions[shard][client] = number, "ok"\n'
                 '        self.shards[shard]["sessions"] = dict(self.sessions[shard])',
             ),
-            (
-                "= contents, (version, self.name)\n",
-                '= contents, (version, self.name)\n            self.sessions[shard] = dict(contents["sessions"])\n',
-            ),
-            (
-                "        self.again = {}",
-                "        self.sessions = {shard: {} for shard in HOMES}\n        self.again = {}",
-            ),
+            after(INSTALL, '            self.sessions[shard] = dict(contents["sessions"])\n'),
+            after(ON_START, "        self.sessions = {shard: {} for shard in HOMES}\n"),
         ],
     ),
     "sessions do not move with the shard": Bug(
-        "moves",
-        [
-            (
-                "= contents, (version, self.name)\n",
-                '= contents | {"sessions": {client: (number, "ok")}}, (version, self.name)\n',
-            )
-        ],
+        "moves", [after(INSTALL, '            contents["sessions"] = {client: (number, "ok")}\n')]
     ),
     "a move during a prepared transaction": Bug(
         "moves",
         [
-            ("        if shard in self.locks or any(", "        if shard in self.locks and asked.do != 'move' or any("),
-            (
-                "        self.homes[shard] = version, to\n",
-                "        self.homes[shard] = version, to\n        self.locks.pop(shard, None)\n",
-            ),
+            (IS_BUSY, "if shard in self.locks and request.do != 'move' or is_reserved:"),
+            after("        self.homes[shard] = to\n", "        self.locks.pop(shard, None)\n"),
         ],
     ),
-    "stale handover is installed": Bug(
-        "moves", [("if version > self.homes[shard][0]:", "if shard not in self.shards:")]
-    ),
+    "stale handover is installed": Bug("moves", [(IS_NEWER, "if shard not in self.shards:")]),
     "shard deleted before it has arrived": Bug(
-        "moves",
-        [
-            (
-                "        self.send(to, Handover(*self.leaving[shard][1:]))",
-                "        self.send(to, Handover(*self.leaving.pop(shard)[1:]))",
-            )
-        ],
+        "moves", [("parcel = self.leaving[shard]", "parcel = self.leaving.pop(shard)")]
     ),
-    "stale configuration is never corrected": Bug(
-        "moves", [("self.push(attempt, everywhere=True)", "self.push(attempt)")]
-    ),
+    "stale configuration is never corrected": Bug("moves", [("to_all_groups=True", "to_all_groups=False")]),
     "a move stops the whole group": Bug(
-        "independence", [(ON_REQUEST, "        if self.leaving:\n            return\n" + ON_REQUEST)]
+        "independence", [before(ON_REQUEST, "        if self.leaving:\n            return\n")]
     ),
     "move says ok and does nothing": Bug("independence", [("        if to == self.name:\n", "        if True:\n")]),
-    "finished transactions are kept": Bug(
-        "size", [("""            if not run["votes"]:\n                del self.running[attempt]\n""", "")]
-    ),
+    "finished transactions are kept": Bug("size", [("del self.attempts[attempt]", "pass")]),
     "leader reads without the log": Bug(
         "old leader",
         [
-            (
+            before(
                 ON_REQUEST,
-                """        asked = parse(m.command)
-        if asked.do == "read" and all(one in self.shards and one not in self.locks for one in asked.shards):
-            return self.reply(sender, m.number, [self.shards[one[0]]["money"][one] for one in asked.accounts])
-"""
-                + ON_REQUEST,
+                """        request = parse(m.command)
+        if request.do == "read" and set(request.shards) <= set(self.shards) - set(self.locks):
+            balances = [self.shards[account[0]]["money"][account] for account in request.accounts]
+            return self.reply(sender, m.number, balances)
+""",
             )
         ],
     ),
     "leader presumes abort without the log": Bug(
         "old leader",
         [
-            (
+            before(
                 ON_VOTE,
-                "        if m.ticket and m.attempt not in self.running:\n"
-                "            return self.send(sender, Decide(*m[:3], {}))\n" + ON_VOTE,
+                "        if m.ticket and m.attempt not in self.attempts:\n"
+                "            return self.send(sender, Decide(*m[:3], {}))\n",
             )
         ],
     ),
@@ -223,41 +190,33 @@ BUGS = {
                 "            if self.ages[lock] >= 10:\n"
                 "                self.log('decide', *lock[:2], shard, lock[2], {})\n",
             ),
-            ("        self.again = {}", "        self.ages = {}\n        self.again = {}"),
+            after(ON_START, "        self.ages = {}\n"),
         ],
     ),
     "coordinator aborts after 0.3 s without the log": Bug(
         "leaders",
         [
-            (
-                "            self.push(attempt, everywhere=True)\n",
-                """            self.push(attempt, everywhere=True)
-            self.ages[attempt] = self.ages.get(attempt, 0) + 1
-            if self.ages[attempt] >= 2 and not self.running[attempt]["decided"]:
-                for shard, (group, ticket, _) in self.running[attempt]["votes"].items():
-                    self.send(group, Decide(attempt, shard, ticket, {}))
+            after(
+                RESEND_PREPARES,
+                """                self.ages[attempt] = self.ages.get(attempt, 0) + 1
+                if self.ages[attempt] >= 2:
+                    for shard, vote in progress["votes"].items():
+                        self.send(vote["group"], Decide(attempt, shard, vote["ticket"], {}))
 """,
             ),
-            ("        self.again = {}", "        self.ages = {}\n        self.again = {}"),
+            after(ON_START, "        self.ages = {}\n"),
         ],
     ),
     "snapshot omits the outgoing shard": Bug("moves", without("leaving")),
-    "snapshot omits the configuration": Bug("moves", without("homes")),
+    "snapshot omits the configuration": Bug("moves", without("homes", "versions")),
     "apply is not deterministic": Bug(
-        "raft", [("coordinator, attempt, self.count\n", "coordinator, attempt, self.random.randrange(1, 10**6)\n")]
+        "raft", [("coordinator, attempt, self.last_id\n", "coordinator, attempt, self.random.randrange(1, 10**6)\n")]
     ),
     "retry starts a second transaction": Bug(
         "leaders",
         [
-            (
-                """        if any(run["request"][:2] == (client, number) for run in undecided):\n"""
-                """            return\n""",
-                "",
-            ),
-            (
-                """ or any(parse(run["request"][2]).shards[0] == shard for run in undecided):""",
-                """ or asked.do == "move" and undecided:""",
-            ),
+            ("return  # a second attempt at this request could commit too", "pass"),
+            (IS_BUSY, "if shard in self.locks or request.do == 'move' and undecided:"),
         ],
     ),
 }
@@ -267,49 +226,37 @@ PAIR_BUGS = {
     "a late acknowledgement ends the next decision, which was lost": Bug(
         "messages",
         [
-            (
+            after(
                 "    def apply_done(self, group, attempt, shard, ticket):\n",
-                "    def apply_done(self, group, attempt, shard, ticket):\n"
-                "        for number, run in self.running.items():\n"
-                "            if attempt not in self.running and run['decided'] and shard in run['votes']:\n"
-                "                attempt, ticket = number, run['votes'][shard][1]\n",
+                "        for other, progress in self.attempts.items():\n"
+                "            if attempt not in self.attempts and progress['decided'] and shard in progress['votes']:\n"
+                "                attempt, ticket = other, progress['votes'][shard]['ticket']\n",
             )
         ],
     ),
     "a decision is repeated only once, when a participant asks": Bug(
         "messages",
         [
-            (
-                "            self.push(attempt, everywhere=True)\n",
-                "            if not self.running[attempt]['decided']:\n"
-                "                self.push(attempt, everywhere=True)\n"
-                "            else:\n"
-                "                self.log('overdue', attempt)\n",
+            ("                self.send_commits(attempt)\n", "                self.log('overdue', attempt)\n"),
+            before(
+                "    def abort(self, attempt):\n",
+                "    def apply_overdue(self, attempt):\n        self.attempts.get(attempt, {})['overdue'] = True\n\n",
             ),
             (
-                "    def abort(self, attempt):\n",
-                "    def apply_overdue(self, attempt):\n"
-                "        self.running.get(attempt, {})['overdue'] = True\n\n"
-                "    def abort(self, attempt):\n",
-            ),
-            (
-                "        elif ticket and (not run or",
-                "        elif run and 'overdue' in run and run['votes'].get(shard, ())[:2] == (group, ticket):\n"
-                "            self.send(group, Decide(attempt, shard, ticket, run['votes'][shard][2]))\n"
-                "            self.apply_done(group, attempt, shard, ticket)\n"
-                "        elif ticket and (not run or",
+                IS_UNCOUNTED,
+                "if self.has_counted(group, attempt, shard, ticket) and 'overdue' in progress:\n"
+                "                self.send(group, Decide(attempt, shard, ticket, progress['votes'][shard]['money']))\n"
+                "                self.apply_done(group, attempt, shard, ticket)\n"
+                f"            el{IS_UNCOUNTED}",
             ),
         ],
     ),
     "only the leader remembers which handovers it has installed": Bug(
         "mixed",
         [
-            (
-                "if version > self.homes[shard][0]:",
-                "if shard not in self.shards and (shard, version) not in self.installed:\n"
-                "            self.installed.add((shard, version))",
-            ),
-            ("        self.again = {}", "        self.installed = set()\n        self.again = {}"),
+            (IS_NEWER, "if shard not in self.shards and (shard, version) not in self.installed:"),
+            after(INSTALL, "            self.installed.add((shard, version))\n"),
+            after(ON_START, "        self.installed = set()\n"),
         ],
     ),
 }
