@@ -158,8 +158,8 @@ Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", s
 #   ignores a redirect to the group that it asked last.
 #
 # An `apply_` method may log, send, reply and redirect too, but these calls have an effect only at the leader.
-# Replicated attributes may hold the same kinds of value as a node's `durable` attributes. As in a node, your methods may
-# not change global variables, call `hash` or use the modules `time` and `random`.
+# Replicated attributes may hold the same kinds of value as a node's `durable` attributes. As in a node, your methods
+# may not change global variables, call `hash` or use the modules `time` and `random`.
 #
 # To label a message's arrow in the lab, give its class a line such as `label = "lock {shard}?"`.
 #
@@ -759,8 +759,8 @@ dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "mixed")
 # <details><summary>Hint: Why does only this step fail?</summary>
 #
 # For the first time, followers run your `apply_` methods too. Compare the states within one group. A follower may be a
-# few records behind, but any other difference means that such a method draws a random number, or depends on an attribute
-# that is not replicated.
+# few records behind, but any other difference means that such a method draws a random number, or depends on an
+# attribute that is not replicated.
 #
 # </details>
 
