@@ -31,6 +31,7 @@ QUESTIONS = {  # about a wrong result, by the first fault of its run
     "old leader": "What did the old leader send, although it could not commit a record?",
     "raft": "Do all servers of a group reach the same state from the same records, whichever of them is leader?",
 }
+HOST_TIMERS = {"commit": "applies a record", "tick": "runs `on_tick`"}  # a student knows of no timers
 WAITING = "What is this request waiting for, and which handler of which group should end that wait?"
 
 
@@ -48,6 +49,9 @@ def explain(name: str, run: BankRun, *remarks: Fact) -> CheckFailed:
         case = _case(run, run.trace.until_us)
         question = "In which state was the group at this point, and what did your code expect?"
         what, when = stopped_lines(run.error)
+        last = run.trace.events[-1]
+        if last.kind == "timer" and last.detail in HOST_TIMERS:
+            when = f"  When: At {last.time_us // 1000} ms, {last.node} {HOST_TIMERS[last.detail]}."
         failed = wrong_answer(name, what, when, *remarks, *_states(run), *_schedule(case), question=question)
         if can_be_shown(run.error) and not is_on_raft(run.system):
             failed.system, failed.case = run.system, case

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator
 from random import Random
 from typing import NamedTuple
 
-from dslab.sim import MessageRecord
+from dslab.sim import ClientRequest, MessageRecord
 
 from .group import GROUPS
 
@@ -20,6 +20,7 @@ OUTAGE_MS = 6_000  # longer than a request may take, so that no timeout can outl
 DELAY_MS = 350  # the client has retried by then
 COPY_MS = (200, 600)
 RECOVERY_MS = 100  # no tick comes sooner, so the answer has seldom repaired a fault by then
+RETRIES_MS = range(40, 320, 40)  # closer together than the steps of most designs
 
 
 class Sent(NamedTuple):
@@ -94,6 +95,16 @@ def message_pairs(sent: list[Sent], dice: Random) -> Iterator[list[Fault]]:
         yield [loss, MessageFault("drop_next", message._replace(rank=message.rank + 1))]
         for copies in _late_copies(sent, message.ms, message.ms, dice):
             yield [loss, *copies]
+
+
+def retry_pairs(sent: list[Sent], _: Random) -> Iterator[list[Fault]]:
+    """Lose each message, and let copies of the next request arrive at every stage of the recovery."""
+    requests = [message for message in sent if message.type == ClientRequest.__name__]
+    for message in sent:
+        next_request = next((request for request in requests if request.ms > message.ms), None)
+        if next_request:
+            copies = [MessageFault("duplicate_next", next_request, latency) for latency in RETRIES_MS]
+            yield [MessageFault("drop_next", message), *copies]
 
 
 def leader_pairs(sent: list[Sent], dice: Random) -> Iterator[list[Fault]]:

@@ -6,7 +6,8 @@ In every step:
   between its start and its reply. A payment returns True or False, a read the list of balances, and a move "ok". A
   payment may name one account twice, a read names one or more accounts, and a move may name the shard's present group.
 - Every request is answered within 5,000 ms after it was sent or the last fault ended, whichever is later.
-- A client first asks the group in which its command's first shard began, even if that shard has moved.
+- A client first asks the group in which its command's first shard began, even if that shard has moved. After each
+  timeout it asks the next group in turn, whichever redirects it has followed.
 
 The steps, of which the first three contain no `move`:
 
@@ -16,9 +17,9 @@ The steps, of which the first three contain no `move`:
                     6,000 ms.
     moves           Shards move during payments and back again, with one fault of either kind.
     old leader      A replaced leader of A or B still hears everything and runs handlers, but commits nothing.
-    independence    A group goes down for good, 5,000 ms after any earlier request. A request must still be answered if
-                    its shards are in running groups and no waiting request uses them. A shard stays in its group until
-                    a `move` takes it elsewhere.
+    independence    A group goes down for good, at least 5,000 ms after any earlier request or fault. A request must
+                    still be answered if its shards are in running groups and no waiting request uses them. A shard
+                    stays in its group until a `move` takes it elsewhere.
     size            The snapshots may hold at most 20 more values after 180 requests than after 24. Every key, item and
                     container counts as a value, and so does every 20 characters of a long text or number.
     mixed           Moves and random requests meet several faults of both kinds.
@@ -53,7 +54,7 @@ from .faults import rank_messages
 from .group import GROUPS
 from .play import BankRun, Script, has_lasting_outage, play
 from .rules import bank
-from .steps import Sweep, all_steps
+from .steps import EARLY_MS, Sweep, all_steps
 
 MINUTES = 600
 MOST_GROWTH = 20  # values
@@ -101,7 +102,8 @@ class _Check(NamedTuple):
         for run in self.judge(system, sweep.stories, *remarks):
             if sweep.singles or sweep.pairs:
                 audit_us = run.trace.history[-1]["invoked_us"]
-                sent = rank_messages(message for message in run.trace.messages if message.sent_us < audit_us)
+                end_us = 1000 * EARLY_MS if has_lasting_outage(run.script) else audit_us
+                sent = rank_messages(message for message in run.trace.messages if message.sent_us < end_us)
                 singles += [[*run.script, *faults] for find in sweep.singles for faults in find(sent, dice)]
                 pairs += [[*run.script, *faults] for find in sweep.pairs for faults in find(sent, dice)]
         scripts = singles + dice.sample(pairs, min(sweep.most_pairs, len(pairs)))

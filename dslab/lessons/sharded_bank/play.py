@@ -144,7 +144,8 @@ class _Player(Steering):
     def _end_of_faults(self) -> int:
         """Return when the last fault so far has ended. One that waits for a message can strike at any time."""
         ends = [action["at"] for action in self.simulation.schedule if action["do"] != "request"]
-        if self.message_faults:
+        # A group that is down for good loses messages forever, and all other faults have ended before it went down.
+        if self.message_faults and not self.excused:
             for sent_us, due_us, fate, copy_of in self.recorder.select_messages("sent_us", "due_us", "fate", "copy_of"):
                 if fate == "dropped" or copy_of is not None or due_us - sent_us >= 1000 * DELAY_MS:
                     ends.append(ceil(due_us / 1000))

@@ -91,7 +91,16 @@ def strictly_serializable(world: World) -> Violation | None:
 
 
 class Customer(Client):
-    """Asks all servers of one group, and the next group after a timeout."""
+    """Asks all servers of one group, and the next group after a timeout.
+
+    A redirect does not change whose turn is next. Otherwise, an outdated redirect to a group that is down could keep
+    the client from ever asking the third group.
+    """
+
+    def invoke(self, command: Any, to: str | None) -> None:
+        if not self._open:
+            self._turn = to or self.contact
+        super().invoke(command, to)
 
     def _ask(self) -> None:
         for server in self.peers:
@@ -100,8 +109,8 @@ class Customer(Client):
         self.set_timer("retry", after=RETRY_MS)
 
     def on_retry_timeout(self) -> None:
-        later_groups = (server for server in self.peers if server[0] > self.contact[0])
-        self.contact = next(later_groups, self.peers[0])
+        later_groups = (server for server in self.peers if server[0] > self._turn[0])
+        self.contact = self._turn = next(later_groups, self.peers[0])
         self._ask()
 
 

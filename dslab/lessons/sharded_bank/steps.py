@@ -6,13 +6,24 @@ from collections.abc import Iterator
 from random import Random
 from typing import NamedTuple
 
-from .faults import Finder, LeaderFault, leader_faults, leader_pairs, message_faults, message_pairs, outages
+from .faults import (
+    Finder,
+    LeaderFault,
+    leader_faults,
+    leader_pairs,
+    message_faults,
+    message_pairs,
+    outages,
+    retry_pairs,
+)
 from .group import GROUPS, OLD
 from .play import ELECTION_MS, PATIENCE_MS, Request, Script
 from .rules import ACCOUNTS
 
 ROUND = "0 c1 pay x1 y1 1; 0 c2 pay y1 x1 1; 0 c2 pay z1 y1 900; 0 c1 move x C; 0 c1 read y1 x1; 0 c1 move x A"
 ROUND_MS = 1_500
+EARLY_MS = 1_000  # if a group goes down for good, only messages before this time suffer a fault
+DOWN_AT_MS = 2 * EARLY_MS + PATIENCE_MS  # those faults have ended, and the bank has had time to recover
 RAFT_CUT_MS = 1_500  # long enough for the followers to elect another leader
 
 
@@ -35,7 +46,7 @@ def _story(text: str, start_ms: int = 0) -> Script:
 def _while_down(group: str, requests: str, before: str = "") -> Script:
     """Return a story in which a group goes down for good, long after the requests `before`."""
     earlier = _story(before) if before else []
-    return [*earlier, LeaderFault(PATIENCE_MS, group, down_ms=None), *_story(requests, PATIENCE_MS + 100)]
+    return [*earlier, LeaderFault(DOWN_AT_MS, group, down_ms=None), *_story(requests, DOWN_AT_MS + 100)]
 
 
 def _random_story(dice: Random) -> Script:
@@ -78,6 +89,10 @@ TRANSFERS = [
     _story("0 c1 pay x1 y1 60; 170 c2 pay z1 y1 7; 260 c3 read y1 x1"),
     _story("0 c1 pay x1 y1 60; 10 c2 pay y1 x1 30; 0 c1 pay x1 y1 5; 0 c1 pay x1 y1 65"),
 ]
+# The first payment would succeed if it ran again, and the last one would fail on the opening balances.
+REFUSAL = _story("0 c1 pay x1 y1 130; 120 c2 pay y1 x1 60; 700 c2 pay x1 y2 150")
+# Two groups work on two requests at once, because these share no lock until they reach shard y.
+NEIGHBOURS = _story("0 c1 pay x1 y1 60; 0 c2 pay w1 y2 7")
 MOVE_RACES = [
     _story(f"60 c1 pay x1 y1 60; {ms} c2 move {move}")
     for ms in range(0, 150, 15)
@@ -98,6 +113,12 @@ INDEPENDENCE = [
     _while_down("A", "0 c2 read y1", before="0 c2 pay x1 y1 5"),
     _while_down("B", "0 c2 read x1", before="0 c2 pay x1 y1 5"),
     _while_down("A", "0 c2 pay z1 x1 5; 0 c3 read x1 y1", before="0 c2 move x B"),
+    _while_down("C", "0 c2 pay x1 w1 5; 0 c2 pay w1 x1 5", before="0 c2 move x C; 0 c2 move x B"),
+]
+# The shard has left the group that goes down, but a late message may say otherwise.
+DEPARTURES = [
+    _while_down("B", "0 c2 pay w1 x1 5; 0 c2 pay x1 w1 5", before=f"0 c2 move x B; 0 c2 move x {group}")
+    for group in "AC"
 ]
 
 
@@ -108,14 +129,17 @@ def all_steps(dice: Random) -> dict[str, list[Sweep]]:
     pairs = (message_pairs, leader_pairs)
     return {
         "transfers": [Sweep([ONE_BY_ONE, *RACES])],
-        "messages": [Sweep(TRANSFERS, (message_faults,), (message_pairs,), most_pairs=150)],
+        "messages": [
+            Sweep(TRANSFERS, (message_faults,), (message_pairs, retry_pairs), most_pairs=250),
+            Sweep([REFUSAL, NEIGHBOURS], (message_faults,)),
+        ],
         "leaders": [
             Sweep([PAYMENT], (leader_faults, outages), (leader_pairs,), most_pairs=50),
             Sweep(TRANSFERS, (leader_faults,), (leader_pairs,), most_pairs=150),
         ],
         "moves": [Sweep(MOVE_RACES), Sweep(MOVES, (message_faults, leader_faults))],
-        "old leader": [Sweep([*TRANSFERS, *MOVES], old=old) for old in OLD],
-        "independence": [Sweep(INDEPENDENCE)],
+        "old leader": [Sweep([*TRANSFERS, REFUSAL, *MOVES], old=old) for old in OLD],
+        "independence": [Sweep(INDEPENDENCE), Sweep(DEPARTURES, (message_faults,), (message_pairs,), most_pairs=150)],
         "size": [Sweep([rounds[:24], rounds])],
         "mixed": [Sweep(MOVES, (), pairs, most_pairs=240), Sweep(random_stories, (), pairs, most_pairs=60)],
         "raft": [Sweep(list(_raft_stories(dice)))],

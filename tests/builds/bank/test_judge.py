@@ -1,21 +1,24 @@
-"""The checks of `sharded-bank` pass two different designs, catch the classic mistakes, and explain them."""
+"""The checks of `sharded-bank` pass three different designs, catch the classic mistakes, and explain them."""
 
 from contextlib import nullcontext
 from random import Random
 
 import pytest
 
-from dslab import CheckFailed, check_trace, failed_lab, simulate
+from dslab import CheckFailed, at, check_trace, failed_lab, simulate
 from dslab.check.exercises.outcome import Status
 from dslab.check.grading_mode import GRADING, HIDDEN_CHECK
 from dslab.lessons.sharded_bank import judge
 from dslab.lessons.sharded_bank.cards import possible_results
 from dslab.lessons.sharded_bank.judge import check_step, judge_step
+from dslab.lessons.sharded_bank.rules import bank
 from dslab.lessons.sharded_bank.steps import all_steps
 from dslab.protocols import kv_store
 from tests.builds.bank.bugs import BUGS, PAIR_BUGS, RIGHT, load
+from tests.builds.bank.channel_bugs import CHANNEL_BUGS, CHANNELS
 
 STEPS = ("transfers", "messages", "leaders", "moves", "old leader", "independence", "size", "mixed", "raft")
+DESIGNS = RIGHT | {"channels": CHANNELS}
 ONE_HANDLER = """
 from dslab.lessons.sharded_bank.group import Group, as_node
 
@@ -47,9 +50,9 @@ def opening_event():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("step", STEPS)
-@pytest.mark.parametrize("design", RIGHT)
+@pytest.mark.parametrize("design", DESIGNS)
 def test_a_right_design_passes(design, step):
-    assert check_step("bank", load(RIGHT[design]), step).is_right
+    assert check_step("bank", load(DESIGNS[design]), step).is_right
 
 
 @pytest.mark.slow
@@ -62,6 +65,17 @@ def test_a_mistake_fails_its_step(name, monkeypatch):
     assert caught.value.question
     # Any other exception would mean that the edit is broken, and not that the check has found the mistake.
     assert (caught.value.error is not None) == (name == "lock taken outside the log")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", CHANNEL_BUGS)
+def test_a_mistake_in_another_design_fails_its_step(name, monkeypatch):
+    monkeypatch.setenv(HIDDEN_CHECK, "1")
+    step, right, wrong = CHANNEL_BUGS[name]
+    assert CHANNELS.count(right) == 1
+    with pytest.raises(CheckFailed) as caught:
+        check_step("bank", load(CHANNELS.replace(right, wrong)), step)
+    assert caught.value.error is None
 
 
 @pytest.mark.slow
@@ -86,6 +100,19 @@ def test_an_answer_that_does_nothing_fails(step, monkeypatch):
     monkeypatch.setenv(HIDDEN_CHECK, "1")
     with pytest.raises(CheckFailed, match="still has no result"):
         check_step("bank", load(ONE_HANDLER.format("pass")), step)
+
+
+def test_a_redirect_to_a_group_that_is_down_does_not_hide_the_third_group():
+    server = load(ONE_HANDLER.format('self.redirect(sender, m.number, "C")'))
+    schedule = [at(0, "crash", node="C"), at(0, "request", client="c1", command="read x1", to="A")]
+    trace = simulate(bank(server), seed=1, schedule=schedule, until=500)
+    assert [m.target for m in trace.messages if m.source == "c1"] == ["A", "C", "B", "C"]
+
+
+def test_an_error_in_an_apply_method_is_not_put_down_to_a_timer():
+    server = load(ONE_HANDLER.format('self.log("fail")\n\n    def apply_fail(self):\n        1 / 0'))
+    with pytest.raises(CheckFailed, match="ms, A applies a record"):
+        check_step("bank", server, "transfers")
 
 
 def request(client, command, invoked, completed, result):
@@ -146,5 +173,5 @@ def test_a_failure_on_the_students_raft_alone_says_so_and_costs_no_points(monkey
 def test_a_check_shows_its_progress(monkeypatch):
     lines = []
     monkeypatch.setattr(judge, "progress_line", lambda _: nullcontext(lines.append))
-    check_step("bank", load(RIGHT["chain"]), "independence")
-    assert lines[-1] == "Checking run 8 of 8 ..."
+    check_step("bank", load(RIGHT["chain"]), "old leader")
+    assert lines[-1] == "Checking run 6 of 6 ..."
