@@ -57,12 +57,17 @@ def explain(name: str, run: BankRun, *remarks: Fact) -> CheckFailed:
             failed.system, failed.case = run.system, case
         failed.answer_line = getattr(run.error.__cause__, "answer_line", None)
         return failed.caused_by(run.error)
+    if run.flaw is Flaw.DIVERGENCE:
+        what = "two servers of one group have applied the same records, but their snapshots differ."
+        question = "Which `apply_` method draws a random number, or reads an attribute that is not replicated?"
+        return wrong_answer(name, what, *remarks, *_states(run), question=question)
     request, verdict, expected = _find_violation(run)
     assert verdict.violation is not None
     assert verdict.time_us is not None
     harm = f"At {verdict.time_us // 1000} ms, {verdict.violation.text}."
     faults = [] if is_on_raft(run.system) else list(_faults(run, verdict.time_us))
     sending = f"At {request['invoked_us'] // 1000} ms, {request['client']} sends `{request['command']}`."
+    faults = [fault for place, fault in enumerate(faults) if place == 0 or fault.sentence != faults[place - 1].sentence]
     opening = faults[0] if faults else Incident(request["invoked"], "none", sending)
     case = _case(run, verdict.time_us)
     facts = [("Expected", expected), *remarks, *(("Fault", fault.sentence) for fault in faults)]
@@ -90,7 +95,7 @@ def _find_violation(run: BankRun) -> tuple[Operation, Verdict, str]:
         return wrong, verdict, f"Given the results so far, only {results} was possible."
     assert run.overdue is not None
     overdue = history[run.overdue]
-    expected = f"A request whose groups are running is answered within {PATIENCE_MS:,} ms after the last fault."
+    expected = f"A result arrives within {PATIENCE_MS:,} ms after the request was sent or the last fault ended."
     found = Violation(f"{overdue['client']} still has no result for `{overdue['command']}`", (overdue["client"],))
     verdict = Verdict("requests_are_answered", TITLE, expected, "eventually", VIOLATED, None, run.trace.until_us, found)
     return overdue, verdict, expected

@@ -88,6 +88,13 @@ def outages(sent: list[Sent], _: Random) -> Iterator[list[Fault]]:
         yield [change._replace(down_ms=OUTAGE_MS, loses_messages=True)]
 
 
+def receiver_outages(sent: list[Sent], _: Random) -> Iterator[list[Fault]]:
+    """Leave a group without a leader for a long time while a message is in transit to it."""
+    for message in sent:
+        if message.target in GROUPS:
+            yield [LeaderFault(message.ms + 1, message.target, OUTAGE_MS)]
+
+
 def message_pairs(sent: list[Sent], dice: Random) -> Iterator[list[Fault]]:
     """Lose each message, and either lose the next one like it too or let copies of earlier messages arrive."""
     for message in sent:

@@ -21,6 +21,9 @@ from dslab.sim.wording import count
 
 GROUPS = ("A", "B", "C")  # a server's name begins with its group's
 OLD = ("A0", "B0")  # leaders that have been replaced, but do not know it
+NODE_HANDLERS = ("on_join", "on_leave", "on_group_takeover", "on_group_record")
+RESERVED = (*NODE_HANDLERS, "on_commit_timeout", "on_tick_timeout", "on_raft_timeout", "on_raft_message")
+MOST_OWN_MESSAGES = 1_000  # that one event may cause
 
 
 class Group:
@@ -86,7 +89,12 @@ class GroupNode(Node):
         self.group_proposed: tuple[str, ...] = ()
         self._group = self._logic(self)
         self._attributes = vars(self._group)
+        self._is_starting = True
         self._group.on_start()
+        self._is_starting = False
+        for name in ("log", "send", "reply", "redirect"):
+            if name in self._attributes:
+                raise NodeError(f"the attribute `{name}` hides the method `self.{name}`, so give it another name")
         self._attributes.update(own(dict(self.group_state)))
         self._take_snapshot("on_start")
 
@@ -104,9 +112,16 @@ class GroupNode(Node):
         self._deliver_own_messages()
 
     def _deliver_own_messages(self) -> None:
-        while self._own_messages:
-            m = self._own_messages.pop(0)
+        # The list grows during this loop, as the handlers send further messages.
+        for delivered, m in enumerate(self._own_messages):
+            if delivered == MOST_OWN_MESSAGES:
+                raise NodeError(f"the group keeps sending {type(m).__name__} to itself. Check where you forward it")
             self._call(self.message_handler(type(m), self.id, self.id), self.id[0], m)
+        self._own_messages.clear()
+
+    def _refuse_at_start(self) -> None:
+        if self._is_starting:
+            raise NodeError("`on_start` can neither send nor log, because followers run it too. Use `on_tick` instead")
 
     def _call(self, handler: str, *arguments: Any) -> None:
         getattr(self._group, handler)(*arguments)
@@ -129,6 +144,7 @@ class GroupNode(Node):
 
     def propose(self, kind: str, values: tuple[Any, ...]) -> None:
         """Notes a record for the host, as text, so that it shares nothing with the caller."""
+        self._refuse_at_start()
         logic: type = self._logic
         _check_apply_method(logic, str(kind), len(values))
         record = repr((kind, *values))
@@ -144,6 +160,7 @@ class GroupNode(Node):
 
     def pass_on(self, to: str, m: Any) -> None:
         """Sends a message to a client, or to all servers of a group, since any of them may be the leader."""
+        self._refuse_at_start()
         if not self._may_act:
             return
         if to == self.id[0] and isinstance(m, Message):
@@ -197,6 +214,10 @@ def as_node(logic: type[Group]) -> type[Node]:
     if isinstance(logic.replicated, str):
         raise NodeError(f"`replicated` must be a tuple of names: write ({logic.replicated!r},) with a comma")
     methods = dict(getmembers(logic, isfunction))
+    if methods["__init__"] is not Group.__init__:
+        raise NodeError("a group cannot have an `__init__`, so set your attributes in `on_start`")
+    if taken := [name for name in RESERVED if name in methods]:
+        raise NodeError(f"the course's code uses the name `{taken[0]}`, so rename this handler and its message")
     body: dict[str, Any] = {name: _handler(name) for name in methods if name.startswith("on_") and name != "on_start"}
     body["on_tick"] = lambda node: node._handle("on_tick")
     # The simulator looks for clocks, globals and the like only in the methods of a node class.

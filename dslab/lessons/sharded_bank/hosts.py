@@ -18,7 +18,7 @@ from dslab.sim.node import initialise, timer_callback
 from dslab.sim.staging import Staging
 from dslab.sim.values import own
 
-from .group import OLD
+from .group import OLD, RESERVED
 
 TICK_MS = (100, 200)  # random, or two groups that abort each other would retry in step for seconds
 COMMIT_MS = 10
@@ -28,7 +28,7 @@ KEY = "records="  # a batch is a put to this key
 class Host(Node):
     """Calls a group's node while it leads, and collects the records that the node proposes."""
 
-    shows = ("group_summary", "group_leads", "group_record", "group_state")
+    shows: tuple[str, ...] = ("group_summary", "group_leads", "group_record", "group_state")
     group_leads = True
     group_record: str | None = None
     group_state: dict[str, Any]
@@ -127,6 +127,7 @@ class Member(Host):
     """
 
     _raft_class: type[Node]
+    shows = (*Host.shows, "group_applied")
     group_applied: tuple[int, int]  # the index of the last entry, and the number of the last batch
     durable = {"group_state": {}, "group_applied": (0, 0), "raft_disk": None}
     caption = ("{group_leads?}[crown] {group_summary}", "{group_summary}")
@@ -220,7 +221,7 @@ def _at_leader(handler: Callable[..., None]) -> Callable[..., None]:
 @lru_cache(maxsize=16)
 def hosted(server: Any, raft: type[Node] | None) -> Any:
     """Returns the class of the nodes that run `server`: each is a whole group, or else a member on this Raft."""
-    handlers = [name for name in dir(server) if name.startswith("on_") and not name.startswith("on_group_")]
-    body: dict[str, Any] = {name: _at_leader(getattr(server, name)) for name in handlers if not hasattr(Node, name)}
+    handlers = [name for name in dir(server) if name.startswith("on_") and name not in ("on_start", *RESERVED)]
+    body: dict[str, Any] = {name: _at_leader(getattr(server, name)) for name in handlers}
     body |= {"_raft_class": raft, "__module__": server.__module__}
     return type(server)(server.__name__, (Member if raft else WholeGroup, server), body)

@@ -1,36 +1,11 @@
-"""The checks of the sharded bank. They know no design, and demand only the following.
-
-In every step:
-
-- The results are strictly serializable: one bank could have given them by running each request once, at some moment
-  between its start and its reply. A payment returns True or False, a read the list of balances, and a move "ok". A
-  payment may name one account twice, a read names one or more accounts, and a move may name the shard's present group.
-- Every request is answered within 5,000 ms after it was sent or the last fault ended, whichever is later.
-- A client first asks the group in which its command's first shard began, even if that shard has moved. After each
-  timeout it asks the next group in turn, whichever redirects it has followed.
-
-The steps, of which the first three contain no `move`:
-
-    transfers       There are no faults, but requests overlap.
-    messages        Any message, including a client's or a reply, is lost, is late or arrives twice; also several.
-    leaders         A leader is replaced, also together with lost or repeated messages. A group may have no leader for
-                    6,000 ms.
-    moves           Shards move during payments and back again, with one fault of either kind.
-    old leader      A replaced leader of A or B still hears everything and runs handlers, but commits nothing.
-    independence    A group goes down for good, at least 5,000 ms after any earlier request or fault. A request must
-                    still be answered if its shards are in running groups and no waiting request uses them. A shard
-                    stays in its group until a `move` takes it elsewhere.
-    size            The snapshots may hold at most 20 more values after 180 requests than after 24. Every key, item and
-                    container counts as a value, and so does every 20 characters of a long text or number.
-    mixed           Moves and random requests meet several faults of both kinds.
-    raft            Each group consists of three Raft servers, whose leaders crash or are cut off from their followers.
-"""
+"""The checks of the sharded bank. They know no design, and may demand only what the workshop's statement says."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
 from functools import partial
+from itertools import count
 from random import Random
 from typing import Any, NamedTuple
 
@@ -73,10 +48,11 @@ class _Check(NamedTuple):
     seed: int
     printed: Printed
     show: Progress
+    run_numbers: Iterator[int]  # there is no total, because the faults depend on the runs before them
 
     def judge(self, system: System, scripts: list[Script], *remarks: Fact) -> Iterator[BankRun]:
-        for place, script in enumerate(scripts, start=1):
-            self.show(f"Checking run {place} of {len(scripts)} ...")
+        for script in scripts:
+            self.show(f"Checking run {next(self.run_numbers)} ...")
             self.printed.begin()
             run = play(system, script, self.seed)
             if run.flaw:
@@ -166,7 +142,7 @@ def check_step(name: str, server: Any, step: str, *, seed: int = 1, raft: type[N
     sweeps = all_steps(dice)[step]
     try:
         with progress_line(not is_grading()) as show, held_back() as printed:
-            check = _Check(name, seed, printed, show)
+            check = _Check(name, seed, printed, show, count(1))
             if step == "size":
                 return right_answer(name, _compare_sizes(name, *check.judge(bank(server), sweeps[0].stories)))
             course_raft = kv_store.Server if step == "raft" else None

@@ -41,6 +41,7 @@ class Flaw(Enum):
     WRONG_RESULT = auto()
     ERROR = auto()
     NO_RESULT = auto()
+    DIVERGENCE = auto()
 
 
 class BankRun(NamedTuple):
@@ -77,7 +78,16 @@ def play(system: System, script: Script, seed: int) -> BankRun:
         flaw = Flaw.ERROR
     elif player.overdue is not None:
         flaw = Flaw.NO_RESULT
+    elif is_on_raft(system) and _has_diverged(trace):
+        flaw = Flaw.DIVERGENCE
     return BankRun(system, script, trace, flaw, error, player.overdue)
+
+
+def _has_diverged(trace: Trace) -> bool:
+    """Tell whether two servers of a group end with different snapshots of the same records."""
+    end = trace.state_at(len(trace) - 1)
+    pairs = [(end[first], end[second]) for first, second in permutations(trace.servers, 2) if first[0] == second[0]]
+    return any(a["group_applied"] == b["group_applied"] and a["group_state"] != b["group_state"] for a, b in pairs)
 
 
 class _Player(Steering):

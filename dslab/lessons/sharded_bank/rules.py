@@ -12,7 +12,7 @@ from dslab.sim import Client, ClientRequest, Network, Node, NodeError, System, V
 from dslab.sim.client import RETRY_MS
 from dslab.sim.commands import Commands, as_task
 
-from .group import GROUPS
+from .group import GROUPS, OLD
 from .hosts import hosted
 
 HOMES = {"w": "A", "x": "A", "y": "B", "z": "C"}  # each shard's group before any move
@@ -76,7 +76,9 @@ def is_explained(history: list[dict[str, Any]]) -> bool:
         status = UNKNOWN if end is None else OK
         result = repr(request["result"])  # so that 1 is not taken for True
         operations.append(Operation(request["client"], command.split()[0], None, command, result, start, end, status))
-    return Search(BANK, operations).run(10**6) is not False
+    verdict = Search(BANK, operations).run(10**6)
+    assert verdict is not None, "the search for an order of the requests has used up its budget"
+    return verdict
 
 
 @title("Strictly serializable")
@@ -123,6 +125,8 @@ def bank(server: type[Node], *, raft: type[Node] | None = None, old: str | None 
     """
     if not (isinstance(server, type) and hasattr(server, "on_group_record")):
         raise NodeError("the answer cell must end with the line `Server = as_node(Bank)`, and `bank` takes `Server`")
+    if old and (raft or old not in OLD):
+        raise NodeError('`old` must be "A0" or "B0", and cannot be combined with `raft`')
     names = [group + digit for group in GROUPS for digit in "123"] if raft else list(GROUPS)
     if old:
         names = sorted([*names, old])

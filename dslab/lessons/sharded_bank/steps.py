@@ -6,16 +6,8 @@ from collections.abc import Iterator
 from random import Random
 from typing import NamedTuple
 
-from .faults import (
-    Finder,
-    LeaderFault,
-    leader_faults,
-    leader_pairs,
-    message_faults,
-    message_pairs,
-    outages,
-    retry_pairs,
-)
+from . import faults
+from .faults import Finder, LeaderFault
 from .group import GROUPS, OLD
 from .play import ELECTION_MS, PATIENCE_MS, Request, Script
 from .rules import ACCOUNTS
@@ -98,6 +90,8 @@ MOVE_RACES = [
     for ms in range(0, 150, 15)
     for move in ("x B", "x C", "y A", "y C")
 ]
+# One payment falls into an outage during the move, and the other starts at the new group once that is back.
+HANDOVER = _story("0 c1 move x B; 3000 c2 pay x1 w1 60; 7000 c2 pay y1 x1 9")
 MOVES = [
     _story("0 c1 pay x1 y1 60; 130 c2 move x B; 280 c3 pay y1 x1 9"),
     _story("0 c1 pay x1 y1 60; 45 c2 move y C; 200 c3 pay y1 z1 9"),
@@ -126,20 +120,23 @@ def all_steps(dice: Random) -> dict[str, list[Sweep]]:
     """Return what each step plays, in the order of the workshop."""
     random_stories = [_random_story(dice) for _ in range(12)]
     rounds = [request for place in range(30) for request in _story(ROUND, place * ROUND_MS)]
-    pairs = (message_pairs, leader_pairs)
+    singles = (faults.message_faults, faults.leader_faults)
+    pairs = (faults.message_pairs, faults.leader_pairs)
+    outages = (faults.outages, faults.receiver_outages)
+    departures = Sweep(DEPARTURES, (faults.message_faults,), (faults.message_pairs,), most_pairs=150)
     return {
         "transfers": [Sweep([ONE_BY_ONE, *RACES])],
         "messages": [
-            Sweep(TRANSFERS, (message_faults,), (message_pairs, retry_pairs), most_pairs=250),
-            Sweep([REFUSAL, NEIGHBOURS], (message_faults,)),
+            Sweep(TRANSFERS, (faults.message_faults,), (faults.message_pairs, faults.retry_pairs), most_pairs=250),
+            Sweep([REFUSAL, NEIGHBOURS], (faults.message_faults,)),
         ],
         "leaders": [
-            Sweep([PAYMENT], (leader_faults, outages), (leader_pairs,), most_pairs=50),
-            Sweep(TRANSFERS, (leader_faults,), (leader_pairs,), most_pairs=150),
+            Sweep([PAYMENT], (faults.leader_faults, *outages), (faults.leader_pairs,), most_pairs=50),
+            Sweep(TRANSFERS, (faults.leader_faults,), (faults.leader_pairs,), most_pairs=150),
         ],
-        "moves": [Sweep(MOVE_RACES), Sweep(MOVES, (message_faults, leader_faults))],
+        "moves": [Sweep(MOVE_RACES), Sweep(MOVES, singles), Sweep([HANDOVER], outages)],
         "old leader": [Sweep([*TRANSFERS, REFUSAL, *MOVES], old=old) for old in OLD],
-        "independence": [Sweep(INDEPENDENCE), Sweep(DEPARTURES, (message_faults,), (message_pairs,), most_pairs=150)],
+        "independence": [Sweep(INDEPENDENCE), departures],
         "size": [Sweep([rounds[:24], rounds])],
         "mixed": [Sweep(MOVES, (), pairs, most_pairs=240), Sweep(random_stories, (), pairs, most_pairs=60)],
         "raft": [Sweep(list(_raft_stories(dice)))],

@@ -106,7 +106,8 @@ Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", s
 # - Each of the clients c1, c2 and c3 numbers its requests 1, 2, 3 and so on, and has one outstanding at a time. It
 #   ignores replies to earlier requests and never crashes.
 # - In the checks, a client first asks the group in which its command's first shard began, even if that shard has moved.
-#   After 300 ms without a result, it asks the next group, using the same number. Any group can thus get any request.
+#   After 300 ms without a result, it asks the next group in turn, whichever redirects it has followed, and uses the
+#   same number. Any group can thus get any request.
 # - Any group may send the result. A group may also forward the request in a message of yours, redirect the client, or
 #   ignore the request.
 #
@@ -174,7 +175,8 @@ Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", s
 #   also be lost, delayed or duplicated. Nobody lies.
 # - In steps 1 to 8, each group is one node, which commits one record every 10 ms. A crash and a restart of that node
 #   stand for a change of leader. A group may be without a leader for 6,000 ms.
-# - During grading, your code may compute for 40 seconds per check, and for four minutes in all.
+# - During grading, your code may compute for 40 seconds per check, and for four minutes in all. A run may have at most
+#   50,000 events, such as deliveries, ticks and commits, even if it lasts 45 seconds as in step 7.
 #
 # #### What must hold
 #
@@ -656,7 +658,8 @@ dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "leaders")
 # %% [markdown] name="bank-step-moves" tags=["explain"]
 # #### Step 4: moving shards
 #
-# Implement `move`. Shards move during payments and back again, while a message or a leader is lost.
+# Implement `move`. Shards move during payments and back again, while a message or a leader is lost. Either
+# group may be without a leader for 6,000 ms in the middle of a move.
 #
 # <details><summary>Hint: What travels with a shard?</summary>
 #
@@ -698,8 +701,8 @@ dslab.lessons.sharded_bank.judge.judge_step("sharded-bank", Server, "old leader"
 # %% [markdown] name="bank-step-independence" tags=["explain"]
 # #### Step 6: independent groups
 #
-# One group goes down for good, 5,000 ms after any earlier request was sent. Requests that need this group may wait
-# forever, but the others must be answered.
+# One group goes down for good, at least 5,000 ms after any earlier request or fault. Shards may have passed through it
+# before. Requests that need this group may wait forever, but the others must be answered.
 #
 # <details><summary>Hint: Why does an unrelated request wait?</summary>
 #

@@ -47,6 +47,16 @@ IS_UNCOUNTED = "if ticket != REFUSED and not self.has_counted(group, attempt, sh
 RESEND_PREPARES = "                self.send_prepares(attempt, to_all_groups=True)\n"
 
 
+def after_ten_ticks(proposal):
+    """Return the edits that make a group log something once a handover has been unconfirmed for ten ticks."""
+    counting = f"""            handover = shard, self.versions[shard]
+            self.ages[handover] = self.ages.get(handover, 0) + 1
+            if self.ages[handover] == 10:
+                {proposal}
+"""
+    return [after(ON_START, "        self.ages = {}\n"), after("        for shard in self.leaving:\n", counting)]
+
+
 def without(*names):
     remaining = tuple(name for name in literal_eval(REPLICATED) if name not in names)
     return [(REPLICATED, repr(remaining))]
@@ -206,6 +216,27 @@ BUGS = {
             ),
             after(ON_START, "        self.ages = {}\n"),
         ],
+    ),
+    "sender gives up a handover after 1.5 s": Bug(
+        "moves", after_ten_ticks("self.log('taken', shard, self.leaving[shard]['version'])")
+    ),
+    "sender takes the shard back after 1.5 s": Bug(
+        "moves",
+        [
+            *after_ten_ticks("self.log('back', shard)"),
+            before(
+                "    def apply_taken",
+                """    def apply_back(self, shard):
+        if shard in self.leaving and shard not in self.shards:
+            self.shards[shard] = self.leaving.pop(shard)["contents"]
+            self.homes[shard] = self.name
+
+""",
+            ),
+        ],
+    ),
+    "replicas differ, although no result shows it": Bug(
+        "raft", [after(INSTALL, "            contents['stamp'] = self.random.random()\n")]
     ),
     "snapshot omits the outgoing shard": Bug("moves", without("leaving")),
     "snapshot omits the configuration": Bug("moves", without("homes", "versions")),

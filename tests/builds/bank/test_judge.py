@@ -14,6 +14,7 @@ from dslab.lessons.sharded_bank.judge import check_step, judge_step
 from dslab.lessons.sharded_bank.rules import bank
 from dslab.lessons.sharded_bank.steps import all_steps
 from dslab.protocols import kv_store
+from dslab.sim import NodeError
 from tests.builds.bank.bugs import BUGS, PAIR_BUGS, RIGHT, load
 from tests.builds.bank.channel_bugs import CHANNEL_BUGS, CHANNELS
 
@@ -109,6 +110,35 @@ def test_a_redirect_to_a_group_that_is_down_does_not_hide_the_third_group():
     assert [m.target for m in trace.messages if m.source == "c1"] == ["A", "C", "B", "C"]
 
 
+@pytest.mark.parametrize(
+    ("code", "said"),
+    [
+        ("def __init__(self): pass", "set your attributes in `on_start`"),
+        ("def on_commit_timeout(self, sender, m): pass", "uses the name `on_commit_timeout`"),
+        ("def on_join(self, sender, m): pass", "uses the name `on_join`"),
+        ("def on_start(self): self.log = []", "hides the method `self.log`"),
+        ("def on_start(self): self.log('add')", "can neither send nor log"),
+        ("def on_start(self): self.reply('c1', 1, 'ok')", "can neither send nor log"),
+        ("def on_client_request(self, sender, m): self.send('A', m)", "keeps sending ClientRequest to itself"),
+    ],
+)
+def test_a_slip_is_named(code, said):
+    schedule = [at(0, "request", client="c1", command="read x1", to="A")]
+    with pytest.raises(NodeError, match=said):
+        simulate(bank(load(ONE_HANDLER.format(f"pass\n    {code}"))), seed=1, schedule=schedule, until=50)
+
+
+def test_the_name_of_a_message_may_begin_with_group():
+    renamed = RIGHT["model"].replace("Vote", "GroupVote").replace("def on_vote", "def on_group_vote")
+    assert check_step("bank", load(renamed), "old leader").is_right
+
+
+@pytest.mark.parametrize("options", [{"old": "C0"}, {"old": "A0", "raft": kv_store.Server}])
+def test_an_old_leader_that_would_commit_is_refused(options):
+    with pytest.raises(NodeError, match="`old` must be"):
+        bank(load(ONE_HANDLER.format("pass")), **options)
+
+
 def test_an_error_in_an_apply_method_is_not_put_down_to_a_timer():
     server = load(ONE_HANDLER.format('self.log("fail")\n\n    def apply_fail(self):\n        1 / 0'))
     with pytest.raises(CheckFailed, match="ms, A applies a record"):
@@ -154,6 +184,14 @@ def test_without_a_fault_the_lab_opens_at_the_request_that_goes_wrong(name):
 
 
 @pytest.mark.slow
+def test_a_card_does_not_repeat_a_fault():
+    text = RIGHT["model"].replace(' and self.leaving[shard]["version"] == version', "")
+    with pytest.raises(CheckFailed) as caught:
+        check_step("bank", load(text), "mixed")
+    assert len(caught.value.details) == len(set(caught.value.details)) > 0
+
+
+@pytest.mark.slow
 def test_a_failure_on_raft_gives_the_states_in_text():
     failed = failure_of("apply is not deterministic")
     assert failed.system is None
@@ -174,4 +212,4 @@ def test_a_check_shows_its_progress(monkeypatch):
     lines = []
     monkeypatch.setattr(judge, "progress_line", lambda _: nullcontext(lines.append))
     check_step("bank", load(RIGHT["chain"]), "old leader")
-    assert lines[-1] == "Checking run 6 of 6 ..."
+    assert lines[-1] == "Checking run 12 ..."
