@@ -234,9 +234,10 @@ class Student:
             case ["click", target]:
                 text.require(called or target)
                 self._click(target, least_flight_ms)
-            case ["set", *label, "to", value]:
+            case ["set", *_]:
+                label, value = action.removeprefix("set ").rsplit(" to ", 1)
                 text.require(called or value)
-                self._fill(" ".join(label), value)
+                self._fill(label, value)
             case ["edit", *_]:
                 assert text.asks_for_run, "the text does not say to change the cell"
                 self._open(edited_lab(self.name, *gesture.removeprefix("edit ").split(" => ")), self.state())

@@ -43,8 +43,8 @@ dslab_own_raft = None
 # 1. Press play, and watch how long A keeps its lock.
 # 2. Press *Start over*. Click the first message from A to B and choose *Drop*.
 
-# %% name="bank-watch" tags=["play"] done=["answered('read x1 y1')", "did('drop' where source == 'A' and target == 'B') then answered('read x1 y1')"] fold=true targets=["*Play*", "*Start over*; A>B; *Drop*"]
-Lab(example_bank(), seed=1, until=1_200, title="A working bank", schedule=[
+# %% name="bank-watch" tags=["play"] done=["answered('read x1 y1')", "did('drop' where source == 'A' and target == 'B') then answered('read x1 y1')"] fold=true targets=["*Play*", "*Start over*; A>B"]
+Lab(example_bank(), seed=1, start=25, until=1_200, title="A working bank", schedule=[
     at(0, "request", client="c1", command="pay x1 y1 30"), at(500, "request", client="c2", command="read x1 y1")])
 
 # %% [markdown] name="bank-break-task" tags=["play"]
@@ -56,7 +56,7 @@ Lab(example_bank(), seed=1, until=1_200, title="A working bank", schedule=[
 # 1. Make money disappear: click one message and choose *Drop*.
 
 # %% name="bank-break" tags=["play"] done=["did('drop') then violated()"] fold=true
-Lab(example_bank(careless=True), seed=1, until=1_200, title="A careless bank", schedule=[
+Lab(example_bank(careless=True), seed=1, start=25, until=1_200, title="A careless bank", schedule=[
     at(0, "request", client="c1", command="pay x1 y1 30"), at(500, "request", client="c2", command="read x1 y1")])
 
 # %% [markdown] name="bank-break-answer" tags=["play"]

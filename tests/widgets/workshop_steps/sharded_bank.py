@@ -16,6 +16,6 @@ CASES = {
 
 GESTURES = {
     "bank-watch": ["play", "Start over; click TARGET as the first message from A to B; Drop"],
-    "bank-break": ["watch; click A>B as one message; Drop; play"],
+    "bank-break": ["click A>B as one message; Drop"],
     "bank-own": ["Request; Send", "Request; set Command to move x B; Send"],
 }
