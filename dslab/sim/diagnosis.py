@@ -51,6 +51,8 @@ def _place(sim: Engine) -> str:
         return f"at {sim.now_us / 1000:.3f} ms: "
     time, _, host, source, payload, _ = sim.handling
     when = f"at {time / 1000:.3f} ms"
+    if method := getattr(host.node, "__dict__", {}).get("_users_method"):  # which the course's handler has called
+        return f"{host.id} in {method} {when}: "
     if source is None:
         name, arguments = split_timer(payload)
         return f"{host.id} in on_{name}_timeout {when}" + (f" (timer {payload}): " if arguments else ": ")

@@ -102,8 +102,10 @@ class GroupNode(Node):
         """Applies a committed record."""
         kind, *values = own(_read_record(record))
         self._may_act, self.group_proposed = leads, ()
-        getattr(self._group, f"apply_{kind}")(*values)
-        self._take_snapshot(f"apply_{kind}")
+        self._users_method = f"apply_{kind}"  # an error names this method, instead of the host's handler
+        getattr(self._group, self._users_method)(*values)
+        self._take_snapshot(self._users_method)
+        del self._users_method
         self._deliver_own_messages()
 
     def _handle(self, handler: str, *arguments: Any) -> None:

@@ -96,6 +96,7 @@ def test_group_on_raft_keeps_its_state_when_all_servers_restart():
         ({"on_tick": lambda self: self.redirect("c1", 1, "x")}, "there is no group 'x'"),
         ({"on_client_request": lambda self, *_: 1 / 0}, "A in on_client_request at"),
         ({"apply_add": lambda self, *_: self.counts.update(all=object())}, "`apply_add` leaves an object of class"),
+        ({"apply_add": lambda self, *_: 1 / 0}, "A in apply_add at"),
         ({"replicated": ("count",)}, "`replicated` names 'count', which `on_start` leaves unset"),
         ({"describe": lambda self: hash(self.name)}, "class Bank calls hash() in `describe`"),
     ],
