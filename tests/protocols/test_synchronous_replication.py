@@ -16,7 +16,7 @@ class TrustsAnyAnswer(WaitingPrimary):
 
 
 class GoesOnAlone(WaitingPrimary):
-    """The primary of problem 5."""
+    """The primary of Problem 2."""
 
     def on_client_request(self, sender, m):
         if not self.waiting:

@@ -355,7 +355,7 @@ FalseLine(
 show_without(theory.PROOF, "A5")
 
 # %% [markdown] name="bytes-problem-silence" tags=["problem"]
-# **Problem 3 (4 marks).** A team does without a delimiter. Instead, its client waits 100 ms after each message, and its
+# **Problem 2 (4 marks).** A team does without a delimiter. Instead, its client waits 100 ms after each message, and its
 # server considers a message complete once no byte has arrived for 50 ms. All tests pass on a single computer. Give a
 # run that merges two messages and a run that splits one. Would longer waits make the design correct in our system
 # model? Name another cost of these waits.
@@ -427,7 +427,7 @@ Problem(
 # %% [markdown] name="bytes-problem-length" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Suppose that a frame instead consists of one byte giving the length of the message, followed
+# **Problem 3 (5 marks).** Suppose that a frame instead consists of one byte giving the length of the message, followed
 # by the message itself. Give the server's rule. Prove by induction that it extracts exactly the messages of the
 # complete frames. Which assumption replaces A2?
 #

@@ -469,7 +469,7 @@ Problem(f=relation("f", "concurrent"), g=relation("g", "after"), h=relation("h",
 # chat in the lesson does not relay messages, so it satisfies M3 only as long as no copy is lost.
 
 # %% [markdown] name="causal-problem-times" tags=["problem"]
-# **Problem 2 (4 marks).** At time 1, Ada broadcasts $a$, which reaches Ben at 2 and Cem at 9. At 3, Ben broadcasts $b$,
+# **Problem 1 (4 marks).** At time 1, Ada broadcasts $a$, which reaches Ben at 2 and Cem at 9. At 3, Ben broadcasts $b$,
 # which reaches Cem at 4 and Ada at 8. At 5, Cem broadcasts $c$, which reaches the other two at 6. Give the stamps and
 # the time of every delivery under causal broadcast. What changes under FIFO broadcast?
 #
@@ -514,7 +514,7 @@ Problem(
 # from a separate count of its broadcasts.
 
 # %% [markdown] name="causal-problem-pseudocode" tags=["problem"]
-# **Problem 3 (5 marks).** A reliable broadcast hands each message once to every process, including its sender, after an
+# **Problem 2 (5 marks).** A reliable broadcast hands each message once to every process, including its sender, after an
 # arbitrary delay. Write pseudocode for causal broadcast on top of it, using a vector that counts only the causal past.
 # Then adapt it to a forum in which a post waits only for its author's earlier posts and the post it answers.
 #
@@ -707,7 +707,7 @@ show_without(causal_delivery.theory.PROOF, "R9")
 # %% [markdown] name="causal-problem-vectors" tags=["problem"]
 # #### More problems
 #
-# **Problem 1 (4 marks).** Ada sends a message to Ben and then takes a local step. Ben receives it and sends a message
+# **Problem 3 (4 marks).** Ada sends a message to Ben and then takes a local step. Ben receives it and sends a message
 # to Cem. Cem takes a local step and then receives Ben's message. Give all six vector timestamps. Which events are
 # concurrent with Ada's local step? Judging by its vector alone, how many events happened before Cem's receipt?
 #
@@ -819,6 +819,6 @@ show_without(causal_delivery.theory.PROOF, "R9")
 #   ["Lightweight Causal and Atomic Group Multicast"](https://doi.org/10.1145/128738.128742) (1991), is the source of
 #   our causal broadcast. It also covers groups with changing membership, under the name virtual synchrony.
 # - Kleppmann, "Distributed Systems", Cambridge lecture notes: "Logical time", "Delivery order", "Broadcast algorithms"
-#   and "Replication using broadcast". The solution to Problem 3 follows his algorithm.
+#   and "Replication using broadcast". The solution to Problem 2 follows his algorithm.
 # - DeCandia and others, "Dynamo: Amazon's Highly Available Key-value Store" (2007), §4.4.
 # - Lloyd and others, "Don't Settle for Eventual" (2011), on COPS.

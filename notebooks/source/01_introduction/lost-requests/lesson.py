@@ -448,7 +448,7 @@ show_without(lost_requests.theory.PROOF, "R6")
 # sent a newer request and is therefore no longer waiting for the older one. ∎
 
 # %% [markdown] name="lost-problem-pseudocode" tags=["problem"]
-# **Problem 4 (4 marks).** Write pseudocode for the server of Proposition 1.2.1, which keeps one entry per client. Give
+# **Problem 2 (4 marks).** Write pseudocode for the server of Proposition 1.2.1, which keeps one entry per client. Give
 # its state and its handler for `Request(k, command)` from client `c`. Numbers start at 1. Specify what is written to
 # disk, and when.
 #
@@ -516,7 +516,7 @@ Problem(
 # %% [markdown] name="lost-problem-expiry" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** A client sends all copies of a request within 10 s of the first. The server handles each copy
+# **Problem 3 (4 marks).** A client sends all copies of a request within 10 s of the first. The server handles each copy
 # either within 2 s of its being sent or not at all. All clocks are exact, and R1 to R8 hold, except that the server
 # deletes each entry 13 s after creating it. Prove that no request runs twice. Why is this rule not safe in our system
 # model?
@@ -533,7 +533,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="lost-problem-idempotent" tags=["problem"]
-# **Problem 3 (4 marks).** A team allows only requests such as "set the counter to 15", and argues: "These are
+# **Problem 4 (4 marks).** A team allows only requests such as "set the counter to 15", and argues: "These are
 # idempotent, so we can retry without a table." There is one client, which waits for each reply before sending its next
 # request. Give a run in which the counter ends with a value other than the last one set. Why does idempotence not help?
 # Repair the design.

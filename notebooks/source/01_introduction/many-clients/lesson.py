@@ -847,7 +847,7 @@ FalseLine(
 show_without(shared_memory.theory.PROOF, "A3")
 
 # %% [markdown] name="many-problem-balance" tags=["problem"]
-# **Problem 3 (4 marks).** A bank's server uses one thread per request. To make a payout, a thread acquires the lock,
+# **Problem 2 (4 marks).** A bank's server uses one thread per request. To make a payout, a thread acquires the lock,
 # checks that the balance is sufficient, and releases the lock. It then reacquires the lock and subtracts the amount.
 # The team argues: "The lock is held for every access, so no balance can become negative." Judge this claim for a
 # balance of 10 and two requests for 10. Is an update lost? Repair the design.
@@ -923,7 +923,7 @@ Problem(
 # %% [markdown] name="many-problem-lowest" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Two threads each increment $x$ three times, without a lock, and $x$ is initially 0. Give a
+# **Problem 3 (5 marks).** Two threads each increment $x$ three times, without a lock, and $x$ is initially 0. Give a
 # run in which $x$ ends up as 2. Prove that no lower final value is possible.
 #
 # <details><summary>Solution and marks</summary>

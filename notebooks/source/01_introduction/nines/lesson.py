@@ -350,7 +350,7 @@ nines.show_design(shop, availability)
 # ![](cases.svg)
 
 # %% [markdown] name="nines-problem-rack" tags=["problem"]
-# **Problem 3 (4 marks).** A team runs three replicas, each 99% available, and advertises six nines. Any one replica is
+# **Problem 1 (4 marks).** A team runs three replicas, each 99% available, and advertises six nines. Any one replica is
 # enough and takes over immediately. However, all requests pass through one network device that is 99.9% available. The
 # device and the replicas fail independently. How did the team get its figure, and what is the true one? Would a fourth
 # replica help? Propose a better design.
@@ -531,7 +531,7 @@ show_without(nines.theory.PROOF, "A4")
 #   which the client side, rather than the data's owner, decides what to copy.
 
 # %% [markdown] name="nines-problem-scaling" tags=["problem"]
-# **Problem 4 (4 marks).** A database receives 2,400 reads and 600 writes a second, spread evenly over its data. A
+# **Problem 2 (4 marks).** A database receives 2,400 reads and 600 writes a second, spread evenly over its data. A
 # server can handle 1,000 of either kind. How many servers are needed with partitioning, and how many with replication?
 # Is one enough if a cache answers 90% of the reads? Overseas users find the service slow even when it is idle. What
 # does it lack, and would scaling up help?
@@ -564,7 +564,7 @@ Problem(
 # %% [markdown] name="nines-problem-shop" tags=["problem"]
 # #### More problems
 #
-# **Problem 1 (4 marks).** A service needs an entrance server that is 99.9% available, one of two web servers, and two
+# **Problem 3 (4 marks).** A service needs an entrance server that is 99.9% available, one of two web servers, and two
 # of three storage servers. These five are each 99% available, and A1 to A4 hold. Compute the availability of both
 # groups and of the service. Where would one more 99% server help most?
 #
@@ -579,7 +579,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="nines-problem-bounds" tags=["problem"]
-# **Problem 2 (4 marks).** A chain has $n$ servers, each with availability $a$. Assume A1 to A3, but not A4. Prove that
+# **Problem 4 (4 marks).** A chain has $n$ servers, each with availability $a$. Assume A1 to A3, but not A4. Prove that
 # the chain's availability is at most $a$ and at least $1 - n(1 - a)$. Show that ten servers at 99% can attain each
 # bound.
 #

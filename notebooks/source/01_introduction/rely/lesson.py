@@ -270,7 +270,7 @@ show_finding(broadcast.search(Relay, "crash"))
 # ![](timing.svg)
 
 # %% [markdown] name="rely-problem-link" tags=["problem"]
-# **Problem 2 (4 marks).** Build a reliable link on top of a fair-loss link in the crash-stop model. Your sender may
+# **Problem 1 (4 marks).** Build a reliable link on top of a fair-loss link in the crash-stop model. Your sender may
 # keep sending forever. Prove that each message between correct processes is handed to the application exactly once. Why
 # does your link not solve the two generals' problem?
 #
@@ -354,7 +354,7 @@ Problem(
 # ![](relay.svg)
 
 # %% [markdown] name="rely-problem-circle" tags=["problem"]
-# **Problem 3 (4 marks).** A team arranges five servers in a circle. To save copies, each server, including the sender,
+# **Problem 2 (4 marks).** A team arranges five servers in a circle. To save copies, each server, including the sender,
 # sends only to the next two. In all other respects, R1 to R3 and M1 to M3 apply. How many copies does this save if no
 # server crashes? Which step of the proof fails? Does agreement hold with at most one crash? Does it hold with two?
 #
@@ -516,7 +516,7 @@ show_without(broadcast.theory.PROOF, "R2")
 # %% [markdown] name="rely-problem-chain" tags=["problem"]
 # #### More problems
 #
-# **Problem 1 (4 marks).** Five servers follow R1 to R3 under M1 to M3. Each copy takes 10 ms to arrive, and steps take
+# **Problem 3 (4 marks).** Five servers follow R1 to R3 under M1 to M3. Each copy takes 10 ms to arrive, and steps take
 # no time. If no server crashes, how many copies are sent, and how long after the broadcast have all servers delivered?
 # Now suppose that up to three servers crash. Give a run in which a correct server delivers as late as possible, and
 # explain why none can deliver later.

@@ -782,7 +782,7 @@ show_without(rpc.theory.PROOF, "A4")
 #   *Portability* means that an application runs unchanged on another system with the same interfaces.
 
 # %% [markdown] name="rpc-problem-transparency" tags=["problem"]
-# **Problem 4 (4 marks).** Programs open a remote photo with the same call as a local one, using the name
+# **Problem 2 (4 marks).** Programs open a remote photo with the same call as a local one, using the name
 # `paris-server-2/cat.jpg`. After an edit, they sometimes see the old photo and sometimes the new one. Name one kind of
 # transparency that this service provides and two that it lacks, giving reasons. Would retrying indefinitely provide
 # full failure transparency?
@@ -816,7 +816,7 @@ Problem(
 # %% [markdown] name="rpc-problem-errors" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Assume A1 to A5. The server rejects a request with `INVALID_ARGUMENT` if and only if its
+# **Problem 3 (5 marks).** Assume A1 to A5. The server rejects a request with `INVALID_ARGUMENT` if and only if its
 # command is malformed, and never accepts such a request. All of a call's requests carry the same command. The stub
 # passes on an error only from a reply with the call's id. Prove that nothing is printed for a call that ends with this
 # code.
@@ -838,7 +838,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="rpc-problem-time-left" tags=["problem"]
-# **Problem 3 (4 marks).** A team includes in each request the time remaining until the deadline. The server measures
+# **Problem 4 (4 marks).** A team includes in each request the time remaining until the deadline. The server measures
 # this time from the request's arrival and does not print once it has elapsed. The team claims: "If a call ends with
 # `DEADLINE_EXCEEDED`, its page is never printed, so the caller can safely make a new call." Give two such calls, one
 # whose page is printed before the deadline and one whose page is printed after it. What does the design achieve? What

@@ -654,7 +654,7 @@ show_without(ntp.theory.PROOF, "R4")
 # computer is suspended, violating the drift bound (M4).
 
 # %% [markdown] name="time-problem-servers" tags=["problem"]
-# **Problem 3 (5 marks).** A team wants to tolerate one faulty time server. Its client keeps an interval for each of
+# **Problem 2 (5 marks).** A team wants to tolerate one faulty time server. Its client keeps an interval for each of
 # three servers and returns their intersection. On one call, the intervals are [10, 20], [14, 26] and [17, 40]. Show
 # that the answer can be wrong even though two of the intervals are correct. Give a rule whose answer is correct
 # whenever two intervals are. The faulty server must not be able to make the answer arbitrarily wide. Prove your rule
@@ -724,7 +724,7 @@ Problem(
 # %% [markdown] name="time-problem-backwards" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Assume M1 to M4 and R1 to R5, and that no sample is discarded. Prove that `earliest` never
+# **Problem 3 (5 marks).** Assume M1 to M4 and R1 to R5, and that no sample is discarded. Prove that `earliest` never
 # decreases from one call to the next. Then use Problem 1 to show that the interval's midpoint can decrease. Is the
 # difference between two values of `earliest` a good way to measure a duration?
 #

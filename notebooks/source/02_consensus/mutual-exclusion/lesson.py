@@ -508,7 +508,7 @@ show_without(mutual_exclusion.theory.PROOF, "R2")
 # transaction even though no deadlock would have formed.
 
 # %% [markdown] name="mutex-problem-deadlock" tags=["problem"]
-# **Problem 5 (5 marks).** Transactions T, U and V have timestamps 1, 2 and 3, and hold locks A, B and C respectively,
+# **Problem 2 (5 marks).** Transactions T, U and V have timestamps 1, 2 and 3, and hold locks A, B and C respectively,
 # on three servers. Now T requests B, then U requests C, and then V requests A. Give the wait-for graph and the probes
 # in a search started by V. What happens instead under wait-die, and under wound-wait? Why does a restarted transaction
 # keep its timestamp?
@@ -552,7 +552,7 @@ Problem(
 # %% [markdown] name="mutex-problem-central" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Write pseudocode for the coordinator of a central lock and for a server in a token ring.
+# **Problem 3 (5 marks).** Write pseudocode for the coordinator of a central lock and for a server in a token ring.
 # Assume M1 to M3 and a single lock. Which algorithm needs fewer messages when everybody always wants the lock, and
 # which when requests are rare?
 #
@@ -585,7 +585,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="mutex-problem-paper" tags=["problem"]
-# **Problem 3 (4 marks).** Read "Ordering the Events Totally" in Lamport's 1978 paper. Which of his conditions I to III
+# **Problem 4 (4 marks).** Read "Ordering the Events Totally" in Lamport's 1978 paper. Which of his conditions I to III
 # can a central lock violate, and how? Then show that his own algorithm is unsafe if links reorder messages. Why is
 # Ricart–Agrawala safe on such links?
 #
@@ -601,7 +601,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="mutex-problem-voting" tags=["problem"]
-# **Problem 4 (4 marks).** In Maekawa's algorithm, n1 has the voting set {n1, n2}, n2 has {n2, n3}, and n3 has {n3, n1}.
+# **Problem 5 (4 marks).** In Maekawa's algorithm, n1 has the voting set {n1, n2}, n2 has {n2, n3}, and n3 has {n3, n1}.
 # Prove safety, and give a run that deadlocks. Each set is a majority, so why is it unsafe to enter on a majority of
 # replies in Ricart–Agrawala? Name one advantage of Maekawa's algorithm in a large group.
 #

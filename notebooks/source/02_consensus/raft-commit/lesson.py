@@ -769,7 +769,7 @@ Problem(
 # ![](completeness.svg)
 
 # %% [markdown] name="commit-problem-disk" tags=["problem"]
-# **Problem 3 (4 marks).** One of three servers loses its disk. An operator restarts it under its old name with an empty
+# **Problem 2 (4 marks).** One of three servers loses its disk. An operator restarts it under its old name with an empty
 # log: "The other two still have everything." Give a run in which a committed entry is lost. Which assumption is
 # violated, and which line of the proof fails first in your run?
 #
@@ -957,7 +957,7 @@ dslab.show_without(raft.theory.PROOF, "R17")
 # %% [markdown] name="commit-problem-apply" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** Write out step 20 in full, covering every case. Assume that servers apply only committed
+# **Problem 3 (4 marks).** Write out step 20 in full, covering every case. Assume that servers apply only committed
 # entries, and prove State Machine Safety from the earlier results.
 #
 # <details><summary>Solution and marks</summary>

@@ -361,7 +361,7 @@ show_without(total_order.theory.PROOF, "R6")
 # implies FIFO order. Neither implies total order, because servers may deliver concurrent updates in different orders.
 #
 # Total order on its own implies neither of them, since all servers might deliver a sender's second update before its
-# first. In the absence of crashes, however, FIFO-total order implies causal order (Problem 2). Lamport's algorithm
+# first. In the absence of crashes, however, FIFO-total order implies causal order (Problem 3). Lamport's algorithm
 # provides all three orders, because a new update gets a higher timestamp than any update that its sender has broadcast
 # or received.
 #
@@ -432,7 +432,7 @@ show_without(total_order.theory.PROOF, "R6")
 # the leader sends this notification at once, and we do not count the replies to it.
 
 # %% [markdown] name="total-problem-sequencer" tags=["problem"]
-# **Problem 3 (5 marks).** Write pseudocode for FIFO-total order broadcast with a sequencer. Links are reliable but may
+# **Problem 2 (5 marks).** Write pseudocode for FIFO-total order broadcast with a sequencer. Links are reliable but may
 # reorder messages, and no server crashes.
 #
 # <details><summary>Solution and marks</summary>
@@ -514,7 +514,7 @@ Problem(
 # %% [markdown] name="total-problem-causal" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** Suppose that servers communicate only by broadcast and each delivers every update. Prove that
+# **Problem 3 (4 marks).** Suppose that servers communicate only by broadcast and each delivers every update. Prove that
 # FIFO-total order implies causal order, and show that the converse is false.
 #
 # <details><summary>Solution and marks</summary>
@@ -604,7 +604,7 @@ Problem(
 #
 # - Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978), "Ordering the Events Totally".
 # - Kleppmann, "Distributed Systems", lecture notes, University of Cambridge, "Delivery order" and "Broadcast
-#   algorithms". Problem 2 is based on one of his exercises.
+#   algorithms". Problem 3 is based on one of his exercises.
 # - Birman and Joseph, ["Reliable Communication in the Presence of Failures"](https://doi.org/10.1145/7351.7478) (1987),
 #   presents the ISIS algorithm under the name ABCAST.
 # - Défago, Schiper and Urbán, ["Total Order Broadcast and Multicast Algorithms: Taxonomy and

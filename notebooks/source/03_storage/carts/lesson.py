@@ -477,7 +477,7 @@ show_without(dynamo.theory.PROOF, "M3")
 # ![](two-orders.svg)
 
 # %% [markdown] name="siblings-problem-causal" tags=["problem"]
-# **Problem 4 (4 marks).** The keys x and y are initially 0. Which of the following three histories are causally
+# **Problem 2 (4 marks).** The keys x and y are initially 0. Which of the following three histories are causally
 # consistent? Is the last one sequentially consistent? Justify each answer.
 #
 # - c1 writes `x=1`, writes `x=2`, and reads 1 from x.
@@ -524,7 +524,7 @@ Problem(
 # %% [markdown] name="siblings-problem-merge" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Let $M(S)$ be the set of maximal writes in a finite set $S$. Two replicas merge their states
+# **Problem 3 (5 marks).** Let $M(S)$ be the set of maximal writes in a finite set $S$. Two replicas merge their states
 # $X$ and $Y$ into $M(X \cup Y)$. Prove that $M(M(S) \cup T) = M(S \cup T)$. Conclude that merging is commutative,
 # associative and idempotent (that is, merging a state with itself changes nothing).
 #
@@ -542,7 +542,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="siblings-problem-shorten" tags=["problem"]
-# **Problem 3 (4 marks).** To save space, a replica deletes a client's entries from its stored vectors once that client
+# **Problem 4 (4 marks).** To save space, a replica deletes a client's entries from its stored vectors once that client
 # has been silent for a week. The team says: "At worst, we get more siblings." Show that an item can be lost. Which
 # result in the notes no longer holds for the stored vectors?
 #

@@ -404,7 +404,7 @@ FalseLine(
 show_without(theory.PROOF, "A4")
 
 # %% [markdown] name="histories-problem-leader-reads" tags=["problem"]
-# **Problem 3 (4 marks).** To save log entries, a team sends all reads to the leader, which answers at once from the log
+# **Problem 2 (4 marks).** To save log entries, a team sends all reads to the leader, which answers at once from the log
 # in its stable storage. Is the store still linearizable? Later, the team lets a majority elect a new leader whenever
 # the old one falls silent. Judge this design too.
 #
@@ -465,7 +465,7 @@ Problem(
 # %% [markdown] name="histories-problem-one-replica" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Drop A3, so that a replica answers a read at once from the writes in its own log. Each client
+# **Problem 3 (5 marks).** Drop A3, so that a replica answers a read at once from the writes in its own log. Each client
 # waits for each reply and sends all its requests to a single replica of its choice. Prove that every history is
 # sequentially consistent.
 #

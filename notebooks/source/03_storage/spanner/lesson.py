@@ -557,7 +557,7 @@ show_without(spanner.theory.PROOF, "R5")
 # those messages are in transit (§4.2.1).
 
 # %% [markdown] name="spanner-problem-cheap-clocks" tags=["problem"]
-# **Problem 3 (5 marks).** A team runs our model on machines whose clocks are usually within 5 ms of the true time. A
+# **Problem 2 (5 marks).** A team runs our model on machines whose clocks are usually within 5 ms of the true time. A
 # few times a year, one of them is off by up to 250 ms. Judge 5 ms and 250 ms as choices of error bound. Which theorem
 # survives a clock that violates the bound? Read §4.1.1 and §4.1.2 of the paper, and explain why this is less certain
 # for the real Spanner.
@@ -596,7 +596,7 @@ Problem(
 # %% [markdown] name="spanner-problem-two-reads" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Assume M1 to M3 and all the rules. A read returns a version written with timestamp $s$, and
+# **Problem 3 (5 marks).** Assume M1 to M3 and all the rules. A read returns a version written with timestamp $s$, and
 # after it has ended, another read of that key begins. Prove that the second read returns this version or a newer one.
 # Now suppose that the coordinator applies a write immediately and delays only its reply. Does Theorem 3.6.1 still hold?
 # Does the statement you just proved?

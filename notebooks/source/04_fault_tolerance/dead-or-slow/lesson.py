@@ -684,7 +684,7 @@ show_without(failover.theory.PROOF, "R4")
 # one silent server out of three. PostgreSQL offers both kinds of replication and is asynchronous by default.
 
 # %% [markdown] name="dead-problem-modes" tags=["problem"]
-# **Problem 5 (4 marks).** A message takes 5 ms between client and primary, and 30 ms between primary and backup. How
+# **Problem 2 (4 marks).** A message takes 5 ms between client and primary, and 30 ms between primary and backup. How
 # long does a write take with each kind of replication? A team lets its synchronous primary confirm writes on its own
 # whenever the backup is silent for a second. What does the team gain? Give a run in which a confirmed write is lost.
 #
@@ -765,7 +765,7 @@ Problem(
 # %% [markdown] name="dead-problem-synchronous" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Both processes start at time 0, never pause, and have exact clocks. n1 sends a heartbeat
+# **Problem 3 (5 marks).** Both processes start at time 0, never pause, and have exact clocks. n1 sends a heartbeat
 # immediately and then every 100 ms. Each heartbeat takes between 10 and 60 ms to arrive, and none is lost. Prove that a
 # fixed timeout of 160 ms yields a perfect detector. How long can a crash go undetected? Why does this not contradict
 # the proposition?
@@ -783,7 +783,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="dead-problem-reset" tags=["problem"]
-# **Problem 3 (5 marks).** To detect crashes sooner, a team changes R4: after ten consecutive heartbeats without a
+# **Problem 4 (5 marks).** To detect crashes sooner, a team changes R4: after ten consecutive heartbeats without a
 # mistake, the timeout is reset to 250 ms. Is the detector still strongly complete? Give a run that satisfies the model
 # and the other rules, but in which the mistakes never stop. Which step of the proof fails? Without the change, could
 # the team rule out a split brain by allowing failovers only after the first hour?
@@ -800,7 +800,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="dead-problem-ping" tags=["problem"]
-# **Problem 4 (4 marks).** Suppose that n1 sends no heartbeats, but answers each `Ping` with a `Pong`. Write pseudocode
+# **Problem 5 (4 marks).** Suppose that n1 sends no heartbeats, but answers each `Ping` with a `Pong`. Write pseudocode
 # for an eventually perfect detector at n2. Assume that M1 and M2 hold and that, from some point on, no message is lost.
 # Show that step 3 holds for the replies if n1 is correct. Why must n2 keep sending pings even while it suspects n1?
 #

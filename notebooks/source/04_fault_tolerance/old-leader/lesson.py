@@ -413,7 +413,7 @@ Problem(
 # ![](announce.svg)
 
 # %% [markdown] name="lease-problem-counter" tags=["problem"]
-# **Problem 3 (5 marks).** Each writer acquires a lease, reads a counter from the storage, and writes back that value
+# **Problem 2 (5 marks).** Each writer acquires a lease, reads a counter from the storage, and writes back that value
 # plus 1. Only writes carry tokens, and M1 to M3 hold. The storage checks writes according to R6 and R7. Give a run in
 # which two writes are accepted but the counter increases by only 1. Why does this not contradict Theorem 4.2.1? Repair
 # the protocol without using R9, and show that your run can no longer occur.
@@ -523,7 +523,7 @@ show_without(leases.theory.PROOF, "M3")
 # %% [markdown] name="lease-problem-drift" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** The storage does not check tokens. A lease lasts 10 s, by an exact clock, from the moment the
+# **Problem 3 (4 marks).** The storage does not check tokens. A lease lasts 10 s, by an exact clock, from the moment the
 # grant is sent. Every message takes 0.4 s. c1 sends its last write 8.4 s after the grant arrives, as measured by its
 # own clock, which runs at $r$ times the true speed. For which values of $r$ does the write arrive in time? Name two
 # other bounds on which your answer relies.

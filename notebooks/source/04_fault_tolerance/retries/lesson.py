@@ -385,7 +385,7 @@ FalseLine(
 show_without(theory.PROOF, "A4")
 
 # %% [markdown] name="storm-problem-limit" tags=["problem"]
-# **Problem 3 (5 marks).** A service has $\lambda = 60$, $\mu = 100$, $k = 3$ and $T = 1$. Its clients retry
+# **Problem 2 (5 marks).** A service has $\lambda = 60$, $\mu = 100$, $k = 3$ and $T = 1$. Its clients retry
 # immediately, even after a refusal. The team limits the queue to 500 requests and argues: "A3 no longer holds, so we
 # will recover." A long fault then fills the queue. Judge the argument and the design, and choose a better limit.
 #
@@ -460,7 +460,7 @@ Problem(
 # %% [markdown] name="storm-problem-budget" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** In the fluid model, suppose that a retry budget limits the retry rate to $b\lambda$ at all
+# **Problem 3 (5 marks).** In the fluid model, suppose that a retry budget limits the retry rate to $b\lambda$ at all
 # times, and that the server completes $\mu$ requests per second whenever its queue is non-empty. A trigger has ended,
 # leaving $q_0$ requests in the queue. Prove that the service recovers if $(1 + b)\lambda < \mu$, no matter how many
 # tries a client may make. Bound the time until the queue is empty for $\lambda = 60$, $\mu = 100$, $b = 0.1$ and

@@ -721,7 +721,7 @@ show_without(balancing.theory.PROOF, "A1")
 # arrived and waited. This coordinated omission can hide an overload and make the reported p99 too low.
 
 # %% [markdown] name="balance-problem-errors" tags=["problem"]
-# **Problem 3 (4 marks).** Three servers each take 50 ms per request, and 36 requests per second arrive at random times.
+# **Problem 2 (4 marks).** Three servers each take 50 ms per request, and 36 requests per second arrive at random times.
 # The balancer picks a server with the fewest unfinished requests, and its health checks do nothing but open a
 # connection. Now s3 loses its database and answers every request with an error after 1 ms. The team expects a third of
 # the requests to fail and relies on an alarm for slow replies. Judge both points and propose a fix.
@@ -759,7 +759,7 @@ Problem(
 # %% [markdown] name="balance-problem-fewest" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** A balancer knows exactly how many unfinished requests each server holds. It always picks a
+# **Problem 3 (4 marks).** A balancer knows exactly how many unfinished requests each server holds. It always picks a
 # server with the fewest, and messages take no time. All queues start empty, and s1 never holds more than $m$ requests.
 # Prove that no server ever holds more than $m + 1$, even if it is paused forever. Does every request then get a reply?
 #

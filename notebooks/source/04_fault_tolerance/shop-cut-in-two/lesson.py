@@ -419,7 +419,7 @@ show_without(shop.theory.PROOF, "A3")
 #
 # Some weaker guarantees are compatible with availability. One is eventual consistency, which lets a server answer from
 # its own replica and catch up after the partition. The theorem also says nothing about speed while the network is
-# working. PACELC adds that question, and Problem 2 proves that linearizability costs time even then.
+# working. PACELC adds that question, and Problem 3 proves that linearizability costs time even then.
 #
 # #### In real systems
 #
@@ -430,7 +430,7 @@ show_without(shop.theory.PROOF, "A3")
 # the item is written. For example, a read from two of three replicas can miss a write that waited only for the third.
 
 # %% [markdown] name="shop-problem-follower" tags=["problem"]
-# **Problem 3 (5 marks).** A team runs Raft on three servers. A follower answers a read from its own replica if it has
+# **Problem 2 (5 marks).** A team runs Raft on three servers. A follower answers a read from its own replica if it has
 # heard from a leader within the last second, and refuses otherwise. Last year, 99.99% of all requests succeeded, and
 # the team calls its store "consistent and available, despite CAP". Judge both claims, giving a run for each. What does
 # the 99.99% show?
@@ -495,7 +495,7 @@ Problem(
 # %% [markdown] name="shop-problem-latency" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Two servers implement a linearizable register, and no message is lost. Each message between
+# **Problem 3 (5 marks).** Two servers implement a linearizable register, and no message is lost. Each message between
 # them takes $d$ ms, but a client reaches its own server instantly. One server answers every write within $w$ ms, and
 # the other answers every read within $r$ ms. Prove that $w + r \ge d$. What does this imply for writes if $d = 40$ and
 # reads must be answered within 1 ms?

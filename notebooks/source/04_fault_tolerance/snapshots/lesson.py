@@ -325,7 +325,7 @@ Lab(chandy_lamport.cluster(server=MyBank, **day), title="Your own banks")
 # requires paths only from the initiators (§3.3). Theorem 4.7.2 is the result in its §4.
 
 # %% [markdown] name="money-problem-markers" tags=["problem"]
-# **Problem 2 (4 marks).** There are two processes, and only p starts a snapshot, at time 2. The table lists all
+# **Problem 1 (4 marks).** There are two processes, and only p starts a snapshot, at time 2. The table lists all
 # application events, but the markers' delays are unknown. Which events can be q's frontier event? What can the two
 # channels' records contain?
 #
@@ -609,7 +609,7 @@ Lab(chandy_lamport.cases.paying(2, server=SavingBank, payments=in_turn), tab="Sp
     title="The domino effect")
 
 # %% [markdown] name="money-problem-line" tags=["problem"]
-# **Problem 3 (5 marks).** Three processes take the following steps and then all crash. Find the recovery line. Which
+# **Problem 2 (5 marks).** Three processes take the following steps and then all crash. Find the recovery line. Which
 # message needs a saved copy? Would p and q have to roll back if only r crashed?
 #
 # | process | steps, in order |
@@ -734,7 +734,7 @@ Problem(
 # %% [markdown] name="money-problem-cuts" tags=["problem"]
 # #### More problems
 #
-# **Problem 1 (5 marks).** Process p has three events: a sends a message, b is local, and c receives the reply. Process
+# **Problem 3 (5 marks).** Process p has three events: a sends a message, b is local, and c receives the reply. Process
 # q has two: d receives the message, and e sends the reply. List all linearizations and count the consistent cuts.
 #
 # In another run, a cut through three processes has the frontier (2, 0, 0), (2, 3, 0), (2, 4, 2). Is this cut

@@ -493,7 +493,7 @@ Problem(
 # ![](nonce.svg)
 
 # %% [markdown] name="photos-problem-albums" tags=["problem"]
-# **Problem 3 (4 marks).** A new photo service deletes a photo when it receives `DELETE /users/NAME/photos/FILE`. It
+# **Problem 2 (4 marks).** A new photo service deletes a photo when it receives `DELETE /users/NAME/photos/FILE`. It
 # checks the token's signature, audience and expiry, and requires the `photos:delete` scope. Mallory has an account and
 # an application of her own. How can she delete Ann's photos? Which rule is violated? Is this a failure of
 # authentication or of authorization? Fix the service.
@@ -598,7 +598,7 @@ print("Ann's photos:", scene.api.photos["Ann"])
 # %% [markdown] name="photos-problem-cache" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** A photo service accepts opaque tokens. It receives 2,000 requests per second, which use 6,000
+# **Problem 3 (4 marks).** A photo service accepts opaque tokens. It receives 2,000 requests per second, which use 6,000
 # distinct tokens. It queries the authorization server about a token and caches the answer for 30 s. Answers arrive
 # instantly and name the user and the scope. At most how many queries per second does it send, on average over a long
 # period? Ann revokes a grant, and from then on the server reports its token as invalid. Prove a bound on how long the

@@ -495,7 +495,7 @@ Problem(
 # ![](chain.svg)
 
 # %% [markdown] name="tls-problem-marks" tags=["problem"]
-# **Problem 3 (5 marks).** A team writes its own chain validation. It checks that the first certificate is a root and
+# **Problem 2 (5 marks).** A team writes its own chain validation. It checks that the first certificate is a root and
 # that each later one is signed with the preceding key. It also checks all dates and the name in the last certificate.
 # All authorities are honest, and no key is stolen. Show how the owner of evil.test can read orders meant for shop.test.
 # Which step fails first, and what is the fix?
@@ -621,7 +621,7 @@ for row in without:
 # %% [markdown] name="tls-problem-pinning" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** The shop's own app has the shop's public key built in. It accepts a certificate if and only
+# **Problem 3 (5 marks).** The shop's own app has the shop's public key built in. It accepts a certificate if and only
 # if the certificate contains this key, ignoring the certificate's signature, name and dates. Which of M1 to M3 and R4
 # to R6 does the theorem still need, and in what form? Give the argument. What must the shop do if its key is stolen?
 #

@@ -391,7 +391,7 @@ Problem(
 # ![](theft.svg)
 
 # %% [markdown] name="recording-problem-reuse" tags=["problem"]
-# **Problem 3 (4 marks).** To save time, a shop picks its private number on day 1 and uses it for 30 days. It then
+# **Problem 2 (4 marks).** To save time, a shop picks its private number on day 1 and uses it for 30 days. It then
 # erases the number, picks another, and so on. Browsers still pick a new number for each handshake, and all nonces are
 # fresh. The shop's team says: "Each connection has its own key, so we have forward secrecy." On day 50, a thief copies
 # the shop's memory. The thief records all connections, both before and after that day. Which recordings can it decrypt,
@@ -503,7 +503,7 @@ print("R6:", recordings.steal_the_files(secrets_are_logged=True))
 # %% [markdown] name="recording-problem-replay" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** A browser sends a payment after a full handshake, and the attacker has no key. Show from R1,
+# **Problem 3 (5 marks).** A browser sends a payment after a full handshake, and the attacker has no key. Show from R1,
 # G2 and G3 that the shop accepts this encrypted message at most once across all its connections. Which part of your
 # argument fails for 0-RTT data? Why can the shop still charge twice even without such data?
 #

@@ -842,7 +842,7 @@ Problem(
 # ![](state.svg)
 
 # %% [markdown] name="code-problem-table" tags=["problem"]
-# **Problem 3 (4 marks).** A shop wants to avoid cookies before login. It keeps a single table for all browsers, which
+# **Problem 2 (4 marks).** A shop wants to avoid cookies before login. It keeps a single table for all browsers, which
 # maps each fresh random state to its fresh random verifier. On a callback, it removes the state's entry and sends that
 # verifier; an unknown state is rejected. Mallory intercepts Ann's entire callback before it reaches the shop. What can
 # she do? Is the shop vulnerable to CSRF? Which rules does it violate? Fix it.
@@ -979,7 +979,7 @@ oauth.show_verifiers()
 # %% [markdown] name="code-problem-no-state" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** A shop does not check the state. It offers only login.test, and R1, R4, R7 and R10 hold. It
+# **Problem 3 (5 marks).** A shop does not check the state. It offers only login.test, and R1, R4, R7 and R10 hold. It
 # rejects a callback from a browser that has no open login, and otherwise always sends that login's verifier. The server
 # uses strict PKCE: it rejects a verifier for a code that has no challenge. Mallory has not seen the challenge of Ann's
 # open login. Prove that a callback with one of Mallory's codes cannot log Ann's browser in. Show that both strict PKCE

@@ -373,7 +373,7 @@ Problem(
 # users.
 
 # %% [markdown] name="token-problem-newsletter" tags=["problem"]
-# **Problem 3 (4 marks).** The login server also sends out the bank's newsletter. Each email has an unsubscribe link
+# **Problem 2 (4 marks).** The login server also sends out the bank's newsletter. Each email has an unsubscribe link
 # containing a token signed with the usual key. The token's `sub` is the reader, its audience is the bank, and it is
 # valid for a year. Assume that A1 to A5 hold. Ann forwards a newsletter to Eve. What can Eve do, and where does the
 # argument fail? Give a fix that does not change how the bank checks login tokens. Would a lifetime of one day fix the
@@ -490,7 +490,7 @@ show_token({"with Eve's key": bank.log_in("admin", audience="bank", key=visits.F
 # %% [markdown] name="token-problem-leeway" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** A token's `exp` is 300 s after it is issued, by the login server's clock. The bank's clock
+# **Problem 3 (4 marks).** A token's `exp` is 300 s after it is issued, by the login server's clock. The bank's clock
 # differs from that clock by at most 20 s in either direction. The bank accepts a token as long as its clock reads less
 # than `exp` plus a leeway $w$. Find the smallest $w$ for which it never rejects an unexpired token, and prove that it
 # is the smallest. With this $w$, for how long after it is issued can a stolen token work?

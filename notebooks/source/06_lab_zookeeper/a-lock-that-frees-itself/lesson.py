@@ -508,7 +508,7 @@ FalseLine(
 )
 
 # %% [markdown] name="frees-problem-token" tags=["problem"]
-# **Problem 4 (4 marks).** ZooKeeper numbers all writes in the order given by G1. A node's `czxid` is the number of its
+# **Problem 2 (4 marks).** ZooKeeper numbers all writes in the order given by G1. A node's `czxid` is the number of its
 # `create` and can be included in the reply to that `create`. Write pseudocode for a client that acquires `/lock` and
 # sends its lines to a storage service that checks fencing tokens. Sessions may expire, but no reply is lost. Include
 # what the client does when a line is rejected and how it releases the lock. Why do your tokens increase? Why must the
@@ -553,7 +553,7 @@ Problem(
 # %% [markdown] name="frees-problem-delete" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (5 marks).** Every client satisfies A1 and A4. After its job, it deletes `/lock` in whichever session it
+# **Problem 3 (5 marks).** Every client satisfies A1 and A4. After its job, it deletes `/lock` in whichever session it
 # has at that point. Give a run in which two live sessions hold the lock. Now suppose that each client sends only one
 # `delete`, and only in the session that created the node. Prove that A2 holds even if sessions expire.
 #
@@ -569,7 +569,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="frees-problem-listener" tags=["problem"]
-# **Problem 3 (4 marks).** A lock holder writes to a storage service that does not check tokens. Having seen pauses of
+# **Problem 4 (4 marks).** A lock holder writes to a storage service that does not check tokens. Having seen pauses of
 # up to 20 s, the team sets the timeout to 40 s. Its state listener stops the job on `LOST` and ignores the other
 # states. The team claims that two jobs can now never overlap. Judge this design and improve it.
 #

@@ -554,7 +554,7 @@ finally:
 # - *FIFO client order* means that the requests of one session are executed in the order in which they were sent.
 
 # %% [markdown] name="ensemble-problem-counter" tags=["problem"]
-# **Problem 2 (5 marks).** A counter in a znode starts at 0 with version 0, and the node is never deleted. A client
+# **Problem 1 (5 marks).** A counter in a znode starts at 0 with version 0, and the node is never deleted. A client
 # reads the value and version, then writes the value plus 1, conditional on that version. Nobody writes in any other
 # way. Prove that the counter equals the number of successful writes, even though reads may be stale. Now suppose that a
 # client loses a reply, retries its write, and gets `BadVersionError`. Could its increment have taken effect?
@@ -662,7 +662,7 @@ Problem(
 # ![](fresh.svg)
 
 # %% [markdown] name="ensemble-problem-histories" tags=["problem"]
-# **Problem 1 (4 marks).** `/price` is initially 10. c1 sets it to 12 and then to 14, and receives both replies.
+# **Problem 2 (4 marks).** `/price` is initially 10. c1 sets it to 12 and then to 14, and receives both replies.
 # Afterwards, c2 reads it twice in one session. Which of these results can ZooKeeper return: (a) 10 and 12, (b) 14 and
 # 12, (c) 14 and 14? Which of the histories are linearizable? What can c2 read if it first creates a node?
 #

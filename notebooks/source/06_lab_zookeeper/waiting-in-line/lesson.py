@@ -523,7 +523,7 @@ Problem(
 # ![](shrinks.svg)
 
 # %% [markdown] name="line-problem-numbers" tags=["problem"]
-# **Problem 3 (5 marks).** A team decides to assign the numbers itself. A client reads the line and creates an ephemeral
+# **Problem 2 (5 marks).** A team decides to assign the numbers itself. A client reads the line and creates an ephemeral
 # node with the highest number plus 1, or 0 if the line is empty. If that node already exists, the client starts over.
 # All other rules are unchanged. The team claims that the lock is safe because the numbers are unique. Judge this
 # design.
@@ -624,7 +624,7 @@ FalseLine(
 # %% [markdown] name="line-problem-bound" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** Exactly $n$ clients join the line, and any of them may crash. Prove that at most $n - 1$
+# **Problem 3 (4 marks).** Exactly $n$ clients join the line, and any of them may crash. Prove that at most $n - 1$
 # wake-ups reach clients that are still in line. Can a single client receive all of them?
 #
 # <details><summary>Solution and marks</summary>

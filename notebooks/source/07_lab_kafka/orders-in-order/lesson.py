@@ -468,7 +468,7 @@ overtake(last=0)
 # the second thread may finish first.
 
 # %% [markdown] name="order-problem-pseudocode" tags=["problem"]
-# **Problem 4 (4 marks).** A topic may grow, and its producer is not idempotent, so a key's messages can reach the
+# **Problem 2 (4 marks).** A topic may grow, and its producer is not idempotent, so a key's messages can reach the
 # single consumer in any order and more than once. The producing program writes a counter into each message: 0, 1, 2 and
 # so on, separately for each key. Nothing crashes. Write pseudocode for a consumer that handles each key's messages once
 # and in order. What happens if the producer gives up on a message?
@@ -559,7 +559,7 @@ Problem(
 # %% [markdown] name="order-problem-waiting" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** Suppose that A1 and A2 hold, but the producer is not idempotent. Instead, the program calls
+# **Problem 3 (4 marks).** Suppose that A1 and A2 hold, but the producer is not idempotent. Instead, the program calls
 # `produce` for $m_2$ only after $m_1$ has been acknowledged. Prove that $m_1$ first appears in the log before $m_2$
 # does. If each message has a unique id, how can a consumer get each one once and in order? Why is it not enough to
 # compare each id with the previous one?
@@ -577,7 +577,7 @@ Problem(
 # </details>
 
 # %% [markdown] name="order-problem-servers" tags=["problem"]
-# **Problem 3 (4 marks).** A shop has two web servers, each with its own idempotent producer. Both use the same
+# **Problem 4 (4 marks).** A shop has two web servers, each with its own idempotent producer. Both use the same
 # partitioner, with the customer as the key, and the partitions are fixed. A server replies to the customer as soon as
 # `produce` returns. Ann places an order through one server, receives the reply, and cancels through the other. Can the
 # warehouse read "cancelled" first? Improve the design, and say what your change costs and what it leaves unsolved.

@@ -830,7 +830,7 @@ FalseLine(
 # not.
 
 # %% [markdown] name="broker-problem-default" tags=["problem"]
-# **Problem 3 (4 marks).** A team uses a replication factor of 3 and `acks="all"`, with $m = 1$ and no unclean
+# **Problem 2 (4 marks).** A team uses a replication factor of 3 and `acks="all"`, with $m = 1$ and no unclean
 # elections. They argue that each acknowledged message is on three brokers, so losing one disk is harmless. Judge this
 # argument. A colleague proposes $m = 3$. Judge that proposal too, and give your own choice.
 #
@@ -873,7 +873,7 @@ Problem(
 # %% [markdown] name="broker-problem-factor" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** A topic has replication factor $r$ and uses `acks="all"`. Any $f$ brokers may be destroyed
+# **Problem 3 (4 marks).** A topic has replication factor $r$ and uses `acks="all"`. Any $f$ brokers may be destroyed
 # along with their disks, while the controllers keep working. Each acknowledged message must survive on some remaining
 # broker, and new writes must still be possible. Prove that this requires $r \ge 2f + 1$. Which $m$ works for the
 # smallest such $r$?

@@ -550,7 +550,7 @@ Problem(
 # ![](once.svg)
 
 # %% [markdown] name="twice-problem-paused" tags=["problem"]
-# **Problem 3 (5 marks).** A consumer reads $d$ and compares it with the offset. Then, in one atomic step, it increments
+# **Problem 2 (5 marks).** A consumer reads $d$ and compares it with the offset. Then, in one atomic step, it increments
 # a count and sets $d$. The team argues that no two consumers can interfere, since Kafka assigns each partition to one
 # member and also refuses commits from any member that it has removed. Judge this design and repair it.
 #
@@ -649,7 +649,7 @@ FalseLine(
 # %% [markdown] name="twice-problem-addresses" tags=["problem"]
 # #### More problems
 #
-# **Problem 2 (4 marks).** Each message in a partition sets a customer's address, and the database does not keep a
+# **Problem 3 (4 marks).** Each message in a partition sets a customer's address, and the database does not keep a
 # number $d$. A consumer commits only after storing a message, and waits for each commit. Each consumer starts at the
 # latest commit, and no commit from a crashed consumer arrives later. Prove that once the last consumer has read
 # everything, each customer has the address from their last message. Can a reader of the database see an address revert
