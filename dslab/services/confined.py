@@ -52,6 +52,12 @@ def required() -> bool:
     return is_grading()
 
 
+def check_stand_in_allowed(title: str, why: str) -> None:
+    """Call this before a lesson replaces a real program. Raises MachineError if DSLAB_STAND_INS is "none"."""
+    if os.environ.get("DSLAB_STAND_INS") == "none":
+        raise MachineError(f"{title} cannot run here, and DSLAB_STAND_INS=none forbids a stand-in. {why}.")
+
+
 def find(name: str) -> str | None:
     """Where a program is installed. A variable such as DSLAB_HAPROXY names another path, or hides it with "none"."""
     if told := os.environ.get(f"DSLAB_{name.upper()}"):

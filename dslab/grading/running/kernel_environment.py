@@ -12,7 +12,7 @@ from dslab.common.places import ROOT
 # What an interpreter needs to start on Linux, macOS and Windows, and where programs are; all else could change outputs.
 _KEPT = (
     "PATH", "HOME", "USERPROFILE", "SYSTEMROOT", "COMSPEC", "APPDATA", "LOCALAPPDATA", "XDG_CACHE_HOME",
-    "TMPDIR", "TEMP", "TMP", "LD_LIBRARY_PATH", "DSLAB_HAPROXY", "DSLAB_BROWSER",
+    "TMPDIR", "TEMP", "TMP", "LD_LIBRARY_PATH", "DSLAB_HAPROXY", "DSLAB_BROWSER", "DSLAB_STAND_INS",
     "JAVA_HOME", "DSLAB_JAVA", "DSLAB_JARS", "DSLAB_ZOOKEEPER", "ZOOKEEPER_HOME", "DSLAB_KAFKA", "KAFKA_HOME",
     "DSLAB_NO_TRACING", "DSLAB_BUILDS", "RUSTUP_HOME", "RUSTUP_TOOLCHAIN", "CARGO_HOME",
 )  # fmt: skip

@@ -37,13 +37,18 @@ def stop() -> None:
 def brokers_here() -> tuple[int, str]:
     """How many real brokers a lab gets: 3, 1 or 0; and why not three. It fetches the jars if they are missing."""
     if why := why_missing("kafka"):
+        confined.check_stand_in_allowed("Kafka", why)
         return 0, why
     have = len(_running.members) if _running else 0
     room = have + free_bytes() // BROKER_BYTES
     if room >= 3 or confined.required():
         return 3, ""
-    return min(1, room), (f"Three brokers need {3 * BROKER_BYTES / 1e9:g} GB of free memory; close some programs and "
-                          "other notebooks, and run the cell again")
+    why = (
+        f"Three brokers need {3 * BROKER_BYTES / 1e9:g} GB of free memory; close some programs and other notebooks, "
+        "and run the cell again"
+    )
+    confined.check_stand_in_allowed("Kafka", why)
+    return min(1, room), why
 
 
 def say_if_standin() -> None:

@@ -26,10 +26,13 @@ atexit.register(_stack.close)
 
 def why_standin(shared: bool = True) -> str:
     """Say why the shared ensemble, or else a new one, can't be ZooKeeper; empty if it can. Grading ignores memory."""
-    if why := why_missing("zookeeper"):
-        return why
+    why = why_missing("zookeeper")
     is_running = shared and any(ensemble.version for ensemble in _running.values())
-    return "" if is_running or confined.required() else why_no_room("ZooKeeper", CLUSTER_BYTES["zookeeper"])
+    if not (why or is_running or confined.required()):
+        why = why_no_room("ZooKeeper", CLUSTER_BYTES["zookeeper"])
+    if why:
+        confined.check_stand_in_allowed("ZooKeeper", why)
+    return why
 
 
 def say_if_standin(shared: bool = True) -> None:

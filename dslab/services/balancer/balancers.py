@@ -36,7 +36,10 @@ class Balancer(NamedTuple):
 
 def uses_haproxy() -> bool:
     """Whether trials run on HAProxy. Points are never given with the stand-in."""
-    return confined.required() or (os.name == "posix" and confined.find("haproxy") is not None)
+    if confined.required() or (os.name == "posix" and confined.find("haproxy") is not None):
+        return True
+    confined.check_stand_in_allowed("HAProxy", "Install it, or correct DSLAB_HAPROXY")
+    return False
 
 
 def start_balancer(configuration: str, network: Network, ports: Mapping[str, int], stack: ExitStack, *,

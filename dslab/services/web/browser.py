@@ -200,7 +200,10 @@ def close_browsers() -> None:
 
 def why_no_room_for_browser() -> str:
     """Say that memory is too short to start a browser; empty if it is not, if one runs, or while grading."""
-    return "" if any(_drivers.values()) or confined.required() else why_no_room("A real browser", _BROWSER_BYTES)
+    why = "" if any(_drivers.values()) or confined.required() else why_no_room("A real browser", _BROWSER_BYTES)
+    if why:
+        confined.check_stand_in_allowed("Chromium", why)
+    return why
 
 
 def _driver() -> Driver | None:
@@ -241,6 +244,7 @@ def real_browser() -> Iterator[Browser | None]:
     """
     with _in_use:
         if (driver := _driver()) is None:
+            confined.check_stand_in_allowed("Chromium", "Install it and Playwright, and check that it starts")
             yield None
             return
         with closing(Proxy(driver.tls)) as proxy:
