@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs the programs that the stages of .ci/run need, unless they are there already.
+# Installs the programs that the stages of .ci/run and .ci/pages need, unless they are there already.
 
 TOOLS=${DSLAB_CI_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/dslab-ci}
 PYTHON=$(python3 -c 'import sys; print(sys.executable)')  # uv takes a version manager's stub for something else
@@ -11,6 +11,7 @@ install_debian_packages() {
     for program in chromium chromium-headless-shell git npm openssl; do
         has "$program" || packages+=("$program")
     done
+    "$PYTHON" -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
     has cc || packages+=(gcc libc6-dev)
     has node || packages+=(nodejs)
     has ruby || packages+=(ruby)
