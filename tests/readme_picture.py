@@ -1,12 +1,19 @@
-"""Films real runs in Chromium, and writes pictures for the README and the manual: python -m tests.readme_picture"""
+"""Films real runs in Chromium, and writes pictures for the README and the manual: python -m tests.readme_picture
+
+With the folder of a published site that has part 3.4 as its argument, it writes only the picture of the book and a
+slide. That needs Poppler's pdftoppm.
+"""
 
 import io
+import subprocess
+import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import pytest
-from PIL import Image
+from PIL import Image, ImageOps
 from playwright.sync_api import sync_playwright
+from pypdf import PdfReader
 
 from dslab import Lab, at, failed_lab
 from dslab.authoring.parts import parts_in
@@ -24,6 +31,7 @@ from tests.browser.perform_steps import Student
 from tests.browser.step_gestures import GESTURES
 from tests.browser.test_failed_check import VOTE, WRONG, fail
 from tests.places import ROOT
+from tests.publishing.overflow import open_deck
 
 PICTURE = ROOT / ".readme/lab.gif"
 PROOF, PROOF_SIZE = ROOT / "dslab/docs/pictures/proof.png", {"width": 1100, "height": proof_sheets.HEIGHT}
@@ -32,6 +40,7 @@ FAILED_CHECK = ROOT / "dslab/docs/pictures/failed-check.png"
 ANSWERS = ROOT / "dslab/docs/pictures/first-answers.png"
 FRONT_PAGE = ROOT / "dslab/docs/pictures/reports-front-page.png"
 MARKING_PAGE = ROOT / "dslab/docs/pictures/marking-page.png"
+BOOK_AND_SLIDE = ROOT / "dslab/docs/pictures/book-and-slide.png"
 WIDTH, HEIGHT, MOST_BYTES = 1000, 522, 2_000_000
 FRAME_MS, READING_MS, LAST_MS = 90, 800, 2200
 DRAWN = "() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))"
@@ -211,6 +220,34 @@ def write_reports(browser, reports):
     photograph(page).quantize(dither=Image.Dither.NONE).save(MARKING_PAGE, optimize=True)
 
 
+def book_page(book, heading, height):
+    """Return a picture of the first page that has this heading."""
+    pages = enumerate(PdfReader(book).pages, start=1)
+    number = next(str(number) for number, page in pages if heading in page.extract_text().splitlines())
+    command = ["pdftoppm", "-png", "-f", number, "-l", number, "-scale-to", str(height), book]
+    return Image.open(io.BytesIO(subprocess.check_output(command))).convert("RGB")
+
+
+def write_book_and_slide(site):
+    """Photograph the theorem on Chord's lookups in the book, and the slide that plays such a lookup."""
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=CHROMIUM, args=[*FLAGS, "--disable-lcd-text"])
+        page = browser.new_page()
+        open_deck(page, site / "slides/3.4.html", frames=True)
+        run = page.locator("section[data-page*=chord-play-lookup]").first
+        run.evaluate("slide => { const { h, v } = Reveal.getIndices(slide); Reveal.slide(h, v); }")
+        page.wait_for_selector("section.present.ready")
+        page.evaluate(DRAWN)
+        slide = photograph(page)
+    paper = book_page(site / "notes.pdf", "How many hops a lookup takes", slide.height)
+    left, right = (ImageOps.expand(picture, border=2, fill="silver") for picture in (paper, slide))
+    gap = 24
+    sheet = Image.new("RGB", (left.width + gap + right.width, right.height), "white")
+    sheet.paste(left)
+    sheet.paste(right, (left.width + gap, 0))
+    sheet.quantize(dither=Image.Dither.NONE).save(BOOK_AND_SLIDE, optimize=True)
+
+
 def main():
     frames, durations = [], []
     with sync_playwright() as playwright:
@@ -238,4 +275,7 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    if sys.argv[1:]:
+        write_book_and_slide(Path(sys.argv[1]))
+    else:
+        main()

@@ -182,7 +182,7 @@ def test_the_commands_without_a_notebook(capsys):
     capsys.readouterr()
     dslab("explore paxos --proposers 2 --acceptors 3 --ballots 1 --json")
     states = f"{json.loads(capsys.readouterr().out)['states']:,} states"
-    assert states in PAGES["README.md"]
+    assert states in PAGES["dslab/docs/benchmarks.md"]
 
 
 @pytest.mark.slow
