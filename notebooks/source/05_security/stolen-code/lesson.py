@@ -53,33 +53,22 @@ oauth.show_stolen_code(predict=Prediction(**oauth.questions.STOLEN_CODE))
 #
 # ![](pkce.svg)
 #
-# Besides the secret, the state and PKCE, we can switch four more defences on and off:
+# ### Three attacks on the shop
 #
-# | defence | rule |
-# |---|---|
-# | issuer | The shop accepts codes only from the server that Ann chose. |
-# | exact address | The server sends codes only to the shop's exact address (*redirect URI validation*). |
-# | single use | The server accepts each code only once. |
-# | strict PKCE | The server rejects a verifier if the login had no challenge. |
-#
-# ### Six attacks
-#
-# The chart shows Mallory's sites under her name.
+# Besides the state and PKCE, the shop has one more defence: it checks the issuer, accepting a code only from the
+# server that Ann chose. You will write all three. The chart shows Mallory's sites under her name.
 #
 # - **Stolen code.** Mallory intercepts Ann's code before it reaches the shop.
 # - **Forged callback.** Mallory tricks Ann into opening the callback from Mallory's login, so that Ann makes her
 #   payment in Mallory's account. This is a cross-site request forgery (*CSRF*).
 # - **Mixed-up servers.** Ann chooses Mallory's authorization server, which forwards her to login.test with Mallory's
 #   challenge. The shop then sends Ann's code to Mallory.
-# - **Neighbour.** Ann opens a link containing Mallory's challenge. The link asks login.test to send the code to
-#   Mallory's site, prints.test.mallory.test.
-# - **Code used twice.** Mallory finds Ann's used code in a log and tries it again.
-# - **Downgrade.** Here the term means getting rid of PKCE. Mallory removes the challenge from her own login and then
-#   tricks Ann into opening its callback.
 #
-# 1. Choose an *Attack* and play it. Which defence stops it?
+# The chart's menus also offer attacks on the authorization server and its defences, which the notes explain.
+#
+# 1. Choose each of the first three entries under *Attack* and play it. Which defence stops it?
 # 2. Choose that defence under *Switch off*. Does the attack work now?
-# 3. Four attacks are still stopped. For these, choose a second defence in the last menu.
+# 3. One attack is still stopped. Choose a second defence for it in the last menu.
 
 # %% name="code-play" tags=["play"] fold="Chart: Attacks and defences"
 oauth.show_attacks()
@@ -94,15 +83,10 @@ oauth.show_attacks()
 # | stolen code | PKCE |
 # | forged callback | state and PKCE |
 # | mixed-up servers | issuer |
-# | neighbour | exact address and secret |
-# | code used twice | single use and PKCE |
-# | downgrade | state and strict PKCE, or state and PKCE |
 #
-# PKCE blocks a code that has been moved into another login, so it often has to be off as well.
+# PKCE blocks a code that has been moved into another login, so it also stops a forged callback.
 #
-# PKCE does not stop "mixed-up servers" or "neighbour", because in both attacks Ann carries Mallory's challenge to the
-# server. In "neighbour", the secret only stops Mallory from redeeming the code herself. Injecting it fails because the
-# token request must repeat the code's `redirect_uri`.
+# PKCE does not stop "mixed-up servers", because in that attack Ann carries Mallory's challenge to the server.
 #
 # </details>
 
@@ -877,10 +861,31 @@ Problem(
     opposites={"vulnerable": "csrf_safe"},
 )
 
+# %% [markdown] name="code-notes-server-attacks" tags=["notes"]
+# #### Three attacks on the authorization server
+#
+# The authorization server has three defences of its own, each against one further attack.
+#
+# - **Neighbour.** Ann opens a link containing Mallory's challenge. The link asks login.test to send the code to
+#   Mallory's site, prints.test.mallory.test. The defence is to send codes only to the shop's exact address (R3).
+# - **Code used twice.** Mallory finds Ann's used code in a log and tries it again. The defence is single use: the
+#   server accepts each code only once (R8).
+# - **Downgrade.** Here the term means getting rid of PKCE. Mallory removes the challenge from her own login and then
+#   tricks Ann into opening its callback. The defence is strict PKCE: the server rejects a verifier if the login had no
+#   challenge (R11).
+#
+# Each of these attacks succeeds only if two defences are missing:
+#
+# | attack | works without |
+# |---|---|
+# | neighbour | exact address and secret |
+# | code used twice | single use and PKCE |
+# | downgrade | state and strict PKCE, or state and PKCE |
+
 # %% [markdown] name="code-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
-# Rows R1 and R10 use the chart in these notes, and the others use the chart under "Six attacks".
+# Rows R1 and R10 use the chart in these notes, and the others use the chart under "Three attacks on the shop".
 #
 # | without | where | what happens | first false line |
 # |---|---|---|---|

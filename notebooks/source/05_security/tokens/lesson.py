@@ -8,7 +8,6 @@
 # In this part you will forge such a token and then write a check that rejects it.
 
 # %% name="token-setup"
-import warnings
 from base64 import urlsafe_b64decode
 
 from joserfc import jwk, jwt
@@ -202,20 +201,23 @@ show_token(visits.VISITORS, bank.BANK.using(check_token))
 #
 # A real service leaves these checks to a library. Here the photo service uses joserfc and must specify the algorithm,
 # the key and the claims that it requires. Four tokens arrive, including a forged one whose `alg` is none.
+#
+# Our tokens so far call their algorithm `EdDSA`, as many libraries still expect. RFC 9864 deprecates that name, because
+# it does not say which curve is used. A new service should use `Ed25519` for the same signatures, as this one does.
 
 # %% name="token-library" tags=["explain"]
-warnings.filterwarnings("ignore", "EdDSA is deprecated")  # the algorithm is sound, but has a new name
+signing_key = bank.LOGIN | {"alg": "Ed25519"}  # only the login server has this key
 # The lab's clock stands still. Elsewhere, leave `now` out: with a fixed time, tokens would never expire.
 demands = jwt.JWTClaimsRegistry(now=bank.NOW, exp={"essential": True},  # essential: must not be missing
                                 iss={"essential": True, "value": "login"},
                                 aud={"essential": True, "value": "photos"})
-arrivals = {"genuine": bank.log_in("Ann", audience="photos"),
-            "for the bank": bank.log_in("Ann", audience="bank"),
-            "expired": bank.log_in("Ann", audience="photos", minutes=-1),
+arrivals = {"genuine": bank.log_in("Ann", audience="photos", key=signing_key),
+            "for the bank": bank.log_in("Ann", audience="bank", key=signing_key),
+            "expired": bank.log_in("Ann", audience="photos", minutes=-1, key=signing_key),
             "forged": visits.FORGED}
 for label, text in arrivals.items():
     try:
-        signed = jwt.decode(text, jwk.import_key(bank.PUBLIC), algorithms=["EdDSA"])  # checks no claim
+        signed = jwt.decode(text, jwk.import_key(bank.PUBLIC), algorithms=["Ed25519"])  # checks no claim
         demands.validate(signed.claims)
         print(label, "-> the photos of", signed.claims["sub"])
     except JoseError as refusal:
