@@ -9,7 +9,7 @@ _NEVER_FOLDED = {"exercise", "check", "hidden", "mutant"}
 
 
 def fold_label(cell: SourceCell) -> str:
-    """Return the words that stand for a cell's code, such as "Lab: Two sides", or "" if the cell is open."""
+    """Return the words that stand for a cell's code, such as "Lab: One election", or "" if the cell is open."""
     fold = cell.keys.get("fold", False)
     if isinstance(fold, str):
         return " ".join(fold.split())

@@ -23,7 +23,7 @@ from dslab.authoring.settings import read_settings
 BOX_END = "#### End of the box"
 _ANSWER = re.compile(r"(?<=<summary>Answer</summary>)\s*")  # paper has no fold, so an answer needs a label
 _NOTEBOOK = re.compile(r"\b(?:cells?|labs?|charts?|tab|slider|[Pp]ress play|Click|Switch on|Answer the question|"
-                       r"Work out both|You start from)\b")
+                       r"You start from)\b")
 _TASK = re.compile(r"^(?:In this part,?|Then|You) (?:you )?will (?!study)")
 _POINTER = re.compile(r"^(?:Below|When the (?:next )?lab opens|In the next lab), ")
 

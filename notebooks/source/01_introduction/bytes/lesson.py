@@ -348,8 +348,8 @@ FalseLine(
 )
 
 # %% [markdown] name="bytes-without-task" tags=["notes"]
-# Switch off an assumption and watch the first false line of the proof turn red. Then switch it back on to see that the
-# same cut does no harm.
+# The lab opens with A5 switched off. Switch off an assumption and watch the first false line of the proof turn red.
+# Then switch it back on to see that the same cut does no harm.
 
 # %% name="bytes-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(theory.PROOF, "A5")

@@ -35,7 +35,7 @@ system.staging = Staging(order=("Ben", "Ada", "Cem"))
 Lab(system, start=118, title="In the order of arrival")
 
 # %% [markdown] name="chat-server-task" tags=["play"]
-# Because of your delay, Cem reads Ben's answer "Yes!" before Ada's question, even though no message was lost.
+# If Ada's question is delayed, Cem reads Ben's answer "Yes!" before it, even though no message was lost.
 #
 # ### Let a server decide
 #

@@ -416,8 +416,8 @@ FalseLine(
 )
 
 # %% [markdown] name="nines-without-task" tags=["notes"]
-# Switch off an assumption and watch the first false line of the proof turn red. Then switch it back on and compare the
-# measured availabilities.
+# The lab opens with A4 switched off. Switch off an assumption and watch the first false line of the proof turn red.
+# Then switch it back on and compare the measured availabilities.
 
 # %% name="nines-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(nines.theory.PROOF, "A4")

@@ -82,7 +82,8 @@ Lab(ntp.timeouts.waiting(), schedule=ntp.cases.NO_REPLY, start=300, until=3_500,
     picture="Cluster", tab="Clocks", title="A timeout of one second")
 
 # %% [markdown] name="time-python-task" tags=["explain"]
-# The client waited three seconds. If its wall clock had jumped forward instead, it would have given up too early.
+# With its wall clock set back, the client waits three seconds. If that clock jumped forward instead, the client would
+# give up too early.
 #
 # In Python, `time.time()` reads the wall clock and `time.monotonic()` the monotonic clock. Use the monotonic clock for
 # all durations and timeouts. Because it starts at an arbitrary value, it can't tell you the date, and its readings

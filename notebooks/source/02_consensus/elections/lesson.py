@@ -22,16 +22,16 @@ from dslab.protocols.ring import Elected, Election
 Lab(highest_id.cluster(3, latency=10, clients=0), start=6, picture="Lanes", title="The highest number wins")
 
 # %% [markdown] name="election-incident" tags=["why"]
-# In October 2018, a change of leader went wrong at GitHub. When its main data centre was cut off for 43 seconds, a
-# program chose new leaders on the opposite coast of the USA. More than half of that program's servers agreed on the
-# choice, but the old leaders had acknowledged writes that had not yet reached the other coast. Recovery took more than
-# 24 hours.
+# That election works because every number arrives in time. However, a server that stays silent may still be running.
+# In October 2018, GitHub's main data centre was cut off for 43 seconds. A program took the silence for a failure, and
+# more than half of its servers agreed on new leaders on the opposite coast of the USA. But the old leaders had
+# acknowledged writes that had not yet reached that coast. Recovery took more than 24 hours.
 
 # %% [markdown] name="election-break-task" tags=["play"]
 # ### Break it
 #
-# In the lab above, all three servers chose n3, because every number arrived in time. The next lab opens at the end of
-# that election. Can a single slow message change the result?
+# Can silence mislead our servers too? The next lab opens at the end of the same election, in which all three have
+# chosen n3. See whether a single slow message can change the result.
 #
 # 1. The last arrow that reaches n2 comes from n3. Drag its head below n2's timer. Who is leader now?
 #
@@ -42,7 +42,7 @@ Lab(highest_id.cluster(3, latency=10, clients=0), start=6, picture="Lanes", titl
 # </details>
 
 # %% name="election-break" tags=["play"] catalogue="C1" done=["did('delay' where source == 'n3' and target == 'n2') then count(role == 'leader') > 1"] fold=true targets=["n3>n2 below timer at n2"]
-Lab(highest_id.cluster(3, latency=10, clients=0), start=50, picture="Lanes", title="One slow message")
+Lab(highest_id.cluster(3, latency=10, clients=0), start=50, picture="Lanes", title="Delay one message")
 
 # %% [markdown] name="election-explain-time" tags=["explain"]
 # ### What the rule assumes
@@ -117,7 +117,7 @@ Lab(ring.cluster(6, starters=("n2", "n4"), latency=10, clients=0), start=5,
 #
 # Return the number to send to the next server, or `None` to send nothing.
 #
-# Avoid unnecessary messages. In the ring above, n4 received 3 but sent nothing, because it had already sent 4.
+# Avoid unnecessary messages. When the ring above runs, n4 receives 3 but sends nothing, having already sent 4.
 
 # %% name="ring-pass-exercise" tags=["exercise"] points=4 learned="Only the highest number travels all the way round the ring."
 def pass_on(own, received, marked):
@@ -351,9 +351,10 @@ dslab.verify("ring-server", RingServer, dslab_ring.checked, cases=dslab_rings, s
 Lab(own_ring.system(RingServer, yours_or("one_leader", None)), start=5, title="Your own ring")
 
 # %% [markdown] name="election-explain-liveness" tags=["explain"]
-# The slow message that caused split brain earlier only postpones the result here: n2 is still the only leader.
+# A slow message can cause split brain under the first rule, but here it only postpones the result:
+# n2 is still the only leader.
 #
-# After the crash, however, nobody becomes leader, because no message gets past the crashed server. A ring with distinct
+# If a server crashes, however, nobody becomes leader, because no message gets past it. A ring with distinct
 # numbers never elects two leaders, but it may fail to elect any. "There will be a leader" is a *liveness* property: it
 # says that something good eventually happens.
 

@@ -150,8 +150,8 @@ Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), unt
     title="Two locks")
 
 # %% [markdown] name="mutex-explain-deadlock" tags=["explain"]
-# Both locks work correctly and nothing has crashed, yet n1 is waiting for n2 and n2 is waiting for n1. This is a
-# *deadlock*. Drawing an arrow for each such wait produces the *wait-for graph*, in which the deadlock appears as a
+# Both locks work correctly and nothing crashes, yet the run ends with n1 waiting for n2 and n2 waiting for n1. This is
+# a *deadlock*. Drawing an arrow for each such wait produces the *wait-for graph*, in which the deadlock appears as a
 # cycle.
 #
 # ![](cycle.svg)

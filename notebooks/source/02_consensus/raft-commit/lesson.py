@@ -814,7 +814,7 @@ Problem(
             "Which servers hold `x=1` when it is committed, and can a quorum without it elect a leader afterwards?",
             given=[at(10, "timeout", node="n1", timer="election")],
             mistakes=[([write, *failures], "break no property")], commands=["x=1"],
-            lab={"start": 100, "request": "x=1", "title": "n2 loses its disk"}),
+            lab={"start": 100, "request": "x=1", "title": "A restart would wipe n2's disk"}),
     assumption=Choice("the violated assumption", "M2",
                       {"M1": "Has the set of servers changed, or has any server disobeyed a rule?",
                        "M3": "Was any message altered or fabricated?"}),

@@ -81,7 +81,7 @@ Lab(servers, seed=3951, until=300, picture="Lanes", title="One election")
 # 5. Press play. Does `x=2` return?
 
 # %% name="raft-play" tags=["play"] done=["side('n1') == ['n1', 'n2'] and count(role == 'leader') == 2", "did('request', 'x=1' where client == 'c1' and to != 'n1' and state.role == 'leader') and side('n1') == ['n1', 'n2'] then answered('x=1')", "did('request', 'x=2', 'c2' where to == 'n1') and side('n1') == ['n1', 'n2'] then wait 700", "side('n1') == ['n1', 'n2'] and len(n1.log) >= 1 then did('heal') then n1.commit_index >= 1", ""] fold=true targets=["*Partition*; n1; n2; *Cut 6 links*", "*Request*", "*Request*", "*Heal*", "*Play*"]
-Lab(raft.cluster(5, clients=2), seed=7, start=400, title="Two sides")
+Lab(raft.cluster(5, clients=2), seed=7, start=400, title="Cut the cluster in two")
 
 # %% [markdown] name="raft-play-answer" tags=["play"]
 # <details><summary>What happened?</summary>

@@ -184,7 +184,7 @@ dslab.judge_puzzles("history-puzzles", my_answers, {"d": (1, 4)}, proofs=True, m
 # %% [markdown] name="histories-ordered-task" tags=["play"]
 # ### The slow follower again
 #
-# In the first lab, a delay of 80 ms made c2 read the old value 0. Here is the same run with one change: n3 no longer
+# In the first lab, a delay of 80 ms makes c2 read the old value 0. Here is the same run with one change: n3 no longer
 # answers a read on its own, but has n1 put it in order with the writes. Press play. What does c2 get, and how long does
 # it wait?
 

@@ -275,7 +275,7 @@ Lab(quorum.with_plain_lanes(quorum.steps.reading(Reading, 3, clients=2), order=(
 # | First, c2 reads. | answers | answers | is too slow |
 # | After c2's reply, c3 reads. | is too slow | answers | answers |
 #
-# Work out both results first. The next cell draws the history of this run.
+# The next cell draws the history of this run. Compare it with the table to see why each read gets its value.
 
 # %% name="quorum-running" tags=["explain"] fold=true
 case = quorum.cases.HALF_WRITTEN

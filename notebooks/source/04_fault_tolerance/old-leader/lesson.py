@@ -49,7 +49,7 @@ show_leases(leases.cases.paused, predict=Prediction(**leases.questions.WAKES_UP)
 
 # %% name="lease-play" tags=["play"] done=["did('pause', 'n3') and store.value != 'x=2' then store.value == 'x=2' and n3.status == 'paused'", "did('pause', 'n3') and store.value != 'x=2' then did('resume', 'n3') and store.value == 'x=2' then violated() or delivered('Refused', 'store', 'n3')"] fold=true targets=["n3", "n3"]
 Lab(leases.elected.cluster(ask_store=False), schedule=leases.elected.WRITES, start=300,
-    title="Two leaders, one store")
+    title="Make two leaders write")
 
 # %% [markdown] name="lease-play-answer" tags=["play"]
 # <details><summary>What happened?</summary>

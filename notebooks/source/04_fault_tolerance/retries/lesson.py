@@ -378,8 +378,8 @@ FalseLine(
 )
 
 # %% [markdown] name="storm-without-task" tags=["notes"]
-# Switch off an assumption, watch the chart from 7 s onwards, and see which line turns red first. Switch it back on to
-# see every line hold and the service stay down.
+# The chart opens with A4 switched off. Switch off an assumption, watch the chart from 7 s onwards, and see which line
+# turns red first. Switch it back on to see every line hold and the service stay down.
 
 # %% name="storm-without" tags=["notes"] fold="Chart: Drop an assumption"
 show_without(theory.PROOF, "A4")

@@ -95,7 +95,7 @@ Lab(chandy_lamport.cluster(), predict=Prediction(**WHICH_BALANCES), tabs=["Snaps
 # 2. Press *Start over*. Now delay one message so that the snapshot adds up to 310.
 
 # %% name="money-break" tags=["play"] fold=true
-Lab(chandy_lamport.cluster(), start=192, title="A message overtakes another")  # opens after both payments
+Lab(chandy_lamport.cluster(), start=192, title="Let a message overtake another")  # opens after both payments
 
 # %% [markdown] name="money-break-answer" tags=["play"]
 # <details><summary>Answer</summary>

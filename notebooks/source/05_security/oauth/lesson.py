@@ -74,7 +74,7 @@ oauth.show_proof(predict=Prediction(**oauth.questions.WHOSE_TOKEN))
 #
 # This time, Mallory presents the shop with the ID token that her quiz received.
 #
-# 1. Press *Replay*. What does the shop do, and why?
+# 1. Press *Replay*. Which claim in the token makes the shop refuse it?
 # 2. Set *The shop wants an* to "access token" and compare the runs.
 
 # %% name="photos-id" tags=["explain"] fold="Chart: A login with an ID token"
