@@ -33,6 +33,7 @@ from dslab.authoring.parts import parts_of
 from dslab.authoring.proofs import error_place, judged_mutants, prove, unprovable
 from dslab.authoring.quotations import stale_quotations
 from dslab.authoring.replies import record_replies
+from dslab.authoring.review import review_warnings
 from dslab.authoring.schedule import schedule_warnings
 from dslab.authoring.source import read_source, recall_warnings, with_text_cells_named
 from dslab.authoring.tables import overload_warnings
@@ -288,7 +289,7 @@ def _renew_contents(course: Course, options: argparse.Namespace) -> tuple[list[P
         for sentence in (*warnings_of(course), *schedule_warnings(course)):
             print(f"warning: {sentence}", file=sys.stderr)
         outdated = renew_files(course.folder, write=not options.check)
-        for sentence in (*recall_warnings(course), *overload_warnings(course)):
+        for sentence in (*recall_warnings(course), *review_warnings(course), *overload_warnings(course)):
             print(f"warning: {sentence}", file=sys.stderr)
     except BuildError as error:
         if options.changed or why_outdated(course.folder) or error.path.suffix != ".py":

@@ -10,8 +10,8 @@ _TEXT = """\
 # Review
 
 Run the cell below to answer again the predictions and problems that you got wrong. A question is due one day after a
-wrong answer. If you keep getting it right, it returns after 3, 7 and 21 days, and is then retired. Nothing here is
-marked or handed in. To reread the main points, open the [revision sheet](revision.md)."""
+wrong answer. If you keep getting it right, it returns after 3, 7 and 21 days, and is then retired. For one that needs a
+lab or code, you get a link instead. Nothing here is marked. The [revision sheet](revision.md) has the main points."""
 _CODE = "from dslab.review import Review\n\nReview()"
 
 

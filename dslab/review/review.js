@@ -47,9 +47,9 @@ class Sitting {
   /**
    * @param {string} label
    * @param {string} cell
+   * @param {string} place
    */
-  lessonLink(label, cell) {
-    const { place } = this.model.get("page").lesson;
+  lessonLink(label, cell, place = this.model.get("page").lesson.place) {
     if (!place) return "";
     const anchor = h(this.doc, "a", {}, label);
     linkToNotebook(this.model, anchor, encodeURI(place), cell && `#cell-id=${cell}`);
@@ -65,6 +65,10 @@ class Sitting {
     if (page.kind === "end") {
       heading.append(page.head);
       root.replaceChildren(heading, h(doc, "p", {}, page.text));
+      if (page.unasked) {
+        const links = page.unasked.places.map(({ title, cell, place }) => this.lessonLink(title, cell, place));
+        root.append(h(doc, "p", {}, page.unasked.text), ...links.map((link) => h(doc, "p", {}, link)));
+      }
     } else {
       const kind = page.kind === "fresh" ? ", a new one on a weak topic" : "";
       heading.append(`Question ${page.index + 1} of ${page.total}${kind}`);
@@ -73,6 +77,8 @@ class Sitting {
       this.reply = h(doc, "div", { class: "dr-reply", role: "status", tabindex: "-1" });
       this.next = h(doc, "button", { type: "button", onclick: () => this.send({ do: "next" }) });
       const statement = courseText(doc, page.html ?? "");
+      if (page.cited)
+        statement.append(h(doc, "aside", { "aria-label": "From the notes" }, courseText(doc, page.cited)));
       root.replaceChildren(heading, lesson, statement, this.form.el, this.reply, this.warning, this.next);
       this.drawOutcome();
     }

@@ -70,13 +70,28 @@ class Review(InCell, anywidget.AnyWidget):
 
     def _page(self) -> dict[str, Any]:
         if self._index == len(self._turns):
-            return {"index": self._index, "kind": "end", **self._closing_words()}
+            return {"index": self._index, "kind": "end", **self._closing_words(), **self._unasked()}
         turn = self._turns[self._index]
         page = {"index": self._index, "total": len(self._turns), **turn.question.shown()}
         page["lesson"] = self._lesson() | {"summary": ""}  # which may give the answer away
         if not isinstance(turn.question, FreshQuestion):
-            page |= {"cell": turn.id, "html": self._data["questions"][turn.id].get("html", "")}
+            question = self._data["questions"][turn.id]
+            page |= {"cell": turn.id, "html": question.get("html", ""), "cited": question.get("cited", "")}
         return page
+
+    def _unasked(self) -> dict[str, Any]:
+        """Count the mistakes that no sitting can ask, and say where in its lesson each of them is."""
+        mistakes = Mistakes(self._folder)
+        questions = self._data.get("questions", {}) | self._data.get("unasked", {})
+        waiting = {mistake.id for mistake in mistakes.waiting()}
+        places = []
+        for name, question in questions.items():
+            mistake = mistakes.by_id.get(name)
+            if mistake and not mistake.is_retired and name not in waiting:
+                lesson = self._data["lessons"][question["lesson"]]
+                places.append({"title": lesson["title"], "place": lesson["place"], "cell": name})
+        text = f"Review cannot ask {len(places)} of your mistakes. Such a question needs its lesson, so try it there:"
+        return {"unasked": {"text": text, "places": places}} if places else {}
 
     def _closing_words(self) -> dict[str, str]:
         mistakes = Mistakes(self._folder)
@@ -86,7 +101,9 @@ class Review(InCell, anywidget.AnyWidget):
             day = min(mistake.due for mistake in waiting)
             text = f"Your next question is due on {day.day} {day:%B}."
         else:
-            text = "If you get a prediction or a problem wrong in a lesson, it will be here the next day."
+            text = (
+                "A prediction or problem that you get wrong will be here the next day, unless it needs a lab or code."
+            )
         return {"head": "That is all for this sitting." if self._turns else "Nothing is due today.", "text": text}
 
     def _receive(self, _widget: object, request: dict[str, Any], _buffers: object) -> None:

@@ -86,6 +86,8 @@ def walk_through_help(page):
 
     choose_help(page, "Glossary")
     expect_heading(page, "Glossary")
+    choose_help(page, "Revision Sheet")
+    expect_heading(page, "Revision sheet")
     choose_help(page, "dslab Reference")
     page.locator(f'{FRONT} a[href="#simulate"]').first.click()
     expect_heading(page, "simulate")

@@ -12,7 +12,7 @@ from dslab.exams import pages, scores
 from dslab.problems import FalseLine, Problem, cards
 from dslab.problems.keys import find_key
 from dslab.release.files import names_below
-from dslab.review import Review
+from dslab.review import Review, widget
 from dslab.review.questions import ProblemQuestion
 from dslab.widgets.progress import mistakes
 from dslab.widgets.progress.mistakes import DUE_DAYS, FILE, Mistakes
@@ -73,7 +73,7 @@ def test_a_problem_is_recorded_only_when_a_person_gives_a_new_wrong_answer(tmp_p
 
 
 def test_a_confident_prediction_comes_first_in_a_sitting_of_ten(tmp_path, on_day, monkeypatch):
-    for name in [name for name in QUESTIONS if "html" in QUESTIONS[name]][:12]:
+    for name in [name for name in QUESTIONS if "call" not in QUESTIONS[name]][:12]:
         mistakes.note_mistake(name)
     request = {"metadata": {}, "content": {"code": "Lab(system, predict=Prediction(**raft.questions.VOTER))"}}
     monkeypatch.setattr(mistakes, "request_of_person", lambda: request)
@@ -116,6 +116,28 @@ def test_a_prediction_whose_wording_is_damaged_is_not_due(tmp_path, on_day, dama
     assert Review().page["question"] == wording["question"]
 
 
+def test_mistakes_that_cannot_be_asked_are_counted_and_linked(tmp_path, on_day, monkeypatch):
+    lessons = {"2.3": {"title": "2.3 Raft", "place": "02-consensus.ipynb", "cell": "raft-why", "summary": ""}}
+    call = "Prediction(**raft.questions.VOTER)"
+    unasked = {"lab": {"lesson": "2.3", "call": call}, "code": {"lesson": "2.3"}, "never-wrong": {"lesson": "2.3"}}
+    questions = {PROBLEM: {"lesson": "2.3", "html": "<p>Why?</p>", "cited": "<p>R1.</p>"}}
+    data = {"lessons": lessons, "questions": questions, "unasked": unasked}
+    for module in (mistakes, widget):
+        monkeypatch.setattr(module, "read_data", lambda folder, name: data)
+    assert "unasked" not in Review().page
+    monkeypatch.setattr(mistakes, "request_of_person", lambda: {"metadata": {}, "content": {"code": call}})
+    Lab(raft.cluster(3), until=100, predict=Prediction(**raft.questions.VOTER)).answer("yes", 3)
+    for name in ("code", PROBLEM):
+        mistakes.note_mistake(name)
+    on_day(1)
+    review = Review()
+    assert (review.page["total"], review.page["cited"]) == (1, "<p>R1.</p>")
+    tell(review, "next")
+    assert review.page["unasked"]["text"].startswith("Review cannot ask 2 of your mistakes.")
+    places = [(place["place"], place["cell"]) for place in review.page["unasked"]["places"]]
+    assert places == [("02-consensus.ipynb", "lab"), ("02-consensus.ipynb", "code")]
+
+
 def test_a_sitting_goes_on_if_the_record_cannot_be_written(tmp_path, on_day):
     mistakes.note_mistake(PROBLEM)
     on_day(1)
@@ -137,7 +159,7 @@ def test_weak_topics_fill_a_sitting_but_are_never_due(tmp_path):
 
 
 def test_every_problem_can_be_answered_by_typing_into_fields():
-    for name in (name for name in QUESTIONS if "html" in QUESTIONS[name]):
+    for name in (name for name in QUESTIONS if "call" not in QUESTIONS[name]):
         key = find_key(name)
         assert isinstance(key, Problem | FalseLine)
         if isinstance(key, FalseLine):

@@ -151,7 +151,8 @@ def running_prediction() -> str:
     if not request:
         return ""
     code = request["content"].get("code", "")
-    questions = read_data(kernel_folder(), REVIEW).get("questions", {})
+    data = read_data(kernel_folder(), REVIEW)
+    questions = data.get("questions", {}) | data.get("unasked", {})
     found = [name for name, question in questions.items() if "call" in question and question["call"] in code]
     if cell_id(request) in found:
         return cell_id(request)

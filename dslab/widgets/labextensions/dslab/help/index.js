@@ -11,6 +11,7 @@ const MIDDLE_BUTTON = 1;
 const PAGES = [
   { label: "Studying", path: "studying.md" },
   { label: "Glossary", path: "glossary.md" },
+  { label: "Revision Sheet", path: "revision.md" },
   { label: "Using a Lab", path: "../dslab/docs/labs.md" },
   { label: "dslab Reference", path: "../dslab/docs/reference.md" },
 ];
