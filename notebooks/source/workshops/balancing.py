@@ -333,9 +333,9 @@ show_policies(scenes.BOUNDED_LOADS, least_loaded, bounded)
 # %% [markdown] name="video-summary" tags=["reflect"]
 # ### In short
 #
-# Sending each request to its video's owner makes good use of the caches, but one popular video can overload that owner.
-# With bounded loads, a request moves along the ring only when its owner has reached a limit. A high limit lets the
-# loads become uneven, whereas a low one causes more cache misses.
+# Sending each request to its key's owner on a hash ring makes good use of the caches, but one popular key can overload
+# that owner. With bounded loads, a request moves along the ring only when its owner has reached a limit. A high limit
+# lets the loads become uneven, whereas a low one causes more cache misses.
 
 # %% [markdown] name="video-reading" tags=["reading"]
 # ### Reading

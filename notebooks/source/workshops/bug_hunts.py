@@ -893,9 +893,9 @@ dslab_directory.judge_repair("address-repair", RepairedDns, minutes=8)
 # %% [markdown] name="address-summary" tags=["reflect"]
 # ### In short
 #
-# A second updater protects against a crash, but it also lets a slow updater act on outdated knowledge. Two steps that
-# are each harmless, applying an old plan and deleting old plans, can then combine into an outage. The server that
-# holds the data must refuse any step that would destroy what is still in use.
+# A second program that updates a setting protects against a crash, but it also lets the slower one act on outdated
+# knowledge. Two steps that are each harmless, applying an old version and deleting old versions, can then combine into
+# an outage. The server that holds the data must refuse any step that would destroy what is still in use.
 
 # %% [markdown] name="address-reading" tags=["reading"]
 # ### Reading

@@ -697,9 +697,9 @@ Lab(chord.cases.three(Checking), schedule=chord.cases.GONE_BETWEEN.schedule, unt
 # %% [markdown] name="mends-summary" tags=["reflect"]
 # ### In short
 #
-# Under the rules of 2001, a single crash can break a ring of three servers forever. Our servers therefore check their
-# predecessor, adopt a new successor only after it has replied, and join only with a whole successor list. With a long
-# list, a server is unlikely to lose all its successors, even if half of the servers crash at random.
+# Under Chord's original rules of 2001, a single crash can break a ring of three servers forever. Servers must therefore
+# check their predecessor, adopt a new successor only after it has replied, and join only with a whole successor list.
+# With a long list, a server is unlikely to lose all its successors, even if half of the servers crash at random.
 
 # %% [markdown] name="mends-reading" tags=["reading"]
 # ### Reading

@@ -274,10 +274,10 @@ Lab(crdt.steps.counting(MyCounter, 2, clients=2, latency=10), schedule=crdt.case
 # %% [markdown] name="merging-summary" tags=["reflect"]
 # ### In short
 #
-# A single total loses visitors if a merge keeps the larger one, and counts them twice if a merge adds. A counter
-# therefore keeps one number per replica, which only that replica increases. Because its merge is commutative,
-# associative and idempotent, replicas that have received the same updates show the same value, however the messages
-# were reordered or duplicated.
+# A replicated counter with a single total loses increments if a merge keeps the larger one, and counts them twice if a
+# merge adds. A G-Counter therefore keeps one number per replica, which only that replica increases. Because its merge
+# is commutative, associative and idempotent, replicas that have received the same updates show the same value, however
+# the messages were reordered or duplicated.
 
 # %% [markdown] name="merging-reading" tags=["reading"]
 # ### Reading
@@ -1029,9 +1029,9 @@ Lab(text_steps.editors(read_text, "tea"), schedule=offline(ana, ben), until=300,
 # %% [markdown] name="text-summary" tags=["reflect"]
 # ### In short
 #
-# A position is a poor way to name a letter, because a concurrent edit can shift it. An RGA instead gives each letter a
-# permanent tag and records which letter it follows, so laptops that have the same edits show the same text. That text
-# reflects everybody's edits, but it may not be what anybody meant.
+# In a shared text, a position is a poor way to name a letter, because a concurrent edit can shift it. A replicated
+# growable array (RGA) instead gives each letter a permanent tag and records which letter it follows, so replicas that
+# have the same edits show the same text. That text reflects everybody's edits, but it may not be what anybody meant.
 
 # %% [markdown] name="text-reading" tags=["reading"]
 # ### Reading

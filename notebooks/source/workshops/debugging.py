@@ -383,9 +383,9 @@ print("The test passes.")
 # %% [markdown] name="stuck-summary" tags=["reflect"]
 # ### In short
 #
-# A liveness bug leaves no wrong value to trace back, so work forwards through the stages until you reach the first
-# missing one. Find the condition that kept this stage's code from running, and then ask which line should have made
-# that condition true. Keep a small test that will tell you if the bug returns.
+# A liveness bug leaves no wrong value to trace back, so work forwards through the stages that a request should pass
+# until you reach the first missing one. Find the condition that kept this stage's code from running, and then ask which
+# line should have made that condition true. Keep a small test that will tell you if the bug returns.
 
 # %% [markdown] name="stuck-reading" tags=["reading"]
 # ### Reading

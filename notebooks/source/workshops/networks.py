@@ -282,9 +282,9 @@ Lab(flooding.cluster(grid, server=EchoServer, latency=(5, 30)), seed=1, until=40
 # %% [markdown] name="tree-summary" tags=["reflect"]
 # ### In short
 #
-# In flooding, each server relays only its first wave, because otherwise waves would travel round a cycle forever. The
-# links to the parents form a spanning tree, which depends on the message delays. The echo algorithm tells the root when
-# this tree is complete, provided that no message is lost and no server crashes.
+# In flooding, each server relays only the first copy of a message, because otherwise copies would travel round a cycle
+# forever. The links on which these first copies arrive form a spanning tree, which depends on the message delays. The
+# echo algorithm tells the root when this tree is complete, provided that no message is lost and no server crashes.
 
 # %% [markdown] name="tree-reading" tags=["reading"]
 # ### Reading

@@ -258,8 +258,9 @@ show_attack(Repaired, callers=["Alice"], answerers=["Alice", "Bob"])
 # ### In short
 #
 # Encryption determines who can read a message, but not who created it or which handshake it belongs to. In Lowe's
-# attack, Mallory breaks no encryption: she passes Bob's challenge on to Alice, who answers it for her. A search can
-# find such attacks, but one that finds none speaks only for its bounds and for the attacker that it models.
+# attack, Mallory breaks no encryption: when Alice starts a handshake with her, she poses as Alice to Bob, and passes
+# his challenge on to Alice, who answers it for her. A search can find such attacks, but one that finds none speaks only
+# for its bounds and for the attacker that it models.
 
 # %% [markdown] name="handshake-reading" tags=["reading"]
 # ### Reading

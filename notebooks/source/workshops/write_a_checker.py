@@ -329,9 +329,9 @@ else:
 # %% [markdown] name="guarantees-summary" tags=["reflect"]
 # ### In short
 #
-# Whether a stale read is a bug depends on the guarantee. Linearizability forbids every stale read, whereas the two
-# session guarantees forbid only a read that is older than what the same client has already written or read. A store can
-# therefore provide both without being linearizable, for example if each client sticks to one replica.
+# Whether a stale read is a bug depends on the guarantee. Linearizability forbids every stale read, whereas
+# read-your-writes and monotonic reads forbid only a read that is older than what the same client has already written or
+# read. A store can therefore provide both without being linearizable, for example if each client sticks to one replica.
 
 # %% [markdown] name="guarantees-reading" tags=["reading"]
 # ### Reading

@@ -595,9 +595,9 @@ print(dslab.lessons.raft.stores.SERVICE.kill_each(Store))
 # %% [markdown] name="service-summary" tags=["reflect"]
 # ### In short
 #
-# The service is a state machine that every server runs on the committed log, with a deduplication table so that each
-# request takes effect only once. Gets go through the log too, because a leader that is cut off may not know that it has
-# been replaced, and would return stale values.
+# A service on Raft is a state machine that every server runs on the committed log, with a deduplication table so that
+# each request takes effect only once. Reads go through the log too, because a leader that is cut off may not know that
+# it has been replaced, and would return stale values.
 
 # %% [markdown] name="service-reading" tags=["reading"]
 # ### Reading

@@ -215,8 +215,8 @@ Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=faul
 # %% [markdown] name="chat-summary" tags=["reflect"]
 # ### In short
 #
-# Many rules pass the check. The standard one is the *Lamport clock*, which starts at 0. To send a message, a peer
-# increments its clock and includes the result in the message. On receiving one, it sets its clock to
+# The standard way to order events without a common clock is the *Lamport clock*, a counter that starts at 0. To send a
+# message, a peer increments its clock and includes the result in the message. On receiving one, it sets its clock to
 # $\max(\text{clock}, \text{received}) + 1$. The new value is the event's *Lamport timestamp*.
 #
 # If A happened before B, then A has the smaller timestamp, provided that no peer forgets its clock. The converse is

@@ -712,9 +712,9 @@ except KeyboardInterrupt:
 # ### In short
 #
 # Programs cooperate through shared memory or message passing. In shared memory, an addition consists of a read and a
-# later write. Another thread can run in between, and this race condition causes lost updates. A lock provides
-# *mutual exclusion*: at most one thread holds it at a time. If every thread that changes the counter holds the same
-# lock from its read to its write, no update is lost.
+# later write. Another thread can run in between, and this race condition causes lost updates. A lock provides *mutual
+# exclusion*: at most one thread holds it at a time. If every thread that changes a shared counter holds the same lock
+# from its read to its write, no update is lost.
 
 # %% [markdown] name="many-notes" tags=["notes"]
 # ### Notes: why a lock prevents lost updates

@@ -214,8 +214,8 @@ show_finding(broadcast.search(Relay, "crash"))
 # asynchronous system with any number of crashes, provided that no copy between correct servers is lost and no server
 # lies.
 #
-# If two servers announce different times for the exam, all servers must choose the same one. That problem is the
-# subject of [the notebook on consensus](02-consensus.ipynb).
+# If two servers broadcast conflicting values, reliable broadcast does not make all servers choose the same one. That
+# problem is the subject of [the notebook on consensus](02-consensus.ipynb).
 
 # %% [markdown] name="rely-notes" tags=["notes"]
 # ### Notes: reliable broadcast and the two generals

@@ -289,9 +289,10 @@ Lab(spanner.questions.with_timestamps(database), schedule=spanner.questions.TWO_
 # ### In short
 #
 # Spanner runs two-phase commit and strict two-phase locking on top of Paxos groups. As long as each group has a working
-# majority, crashes only delay a transaction. The coordinator's timestamp is at least as high as `latest` and every
-# prepare timestamp, and higher than its group's earlier ones. With commit wait, the coordinator replies and releases
-# the locks only once `earliest` has passed that timestamp, which takes about twice the error bound.
+# majority, crashes only delay a transaction. TrueTime places the true time between `earliest` and `latest`. The
+# coordinator's timestamp is at least as high as `latest` and every prepare timestamp, and higher than its group's
+# earlier ones. With commit wait, the coordinator replies and releases the locks only once `earliest` has passed that
+# timestamp, which takes about twice the clocks' error bound.
 #
 # If every clock stays within that bound, we get external consistency: a transaction that begins after a write has ended
 # gets a higher timestamp. Multiversion reads need no locks.

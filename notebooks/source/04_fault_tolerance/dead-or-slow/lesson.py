@@ -435,9 +435,9 @@ Lab(failover_server.cluster(ShopServer, yours_or("backup_has_all", None)), sched
 # from some point on, bounds hold and no more heartbeats are lost, its mistakes eventually stop. Since nobody knows
 # when, a failover must remain safe even after a false suspicion.
 #
-# Asynchronous replication can lose confirmed orders in a failover. Synchronous replication preserves them even
-# after a false suspicion, provided that the backup stops acknowledging when it takes over. However, it responds more
-# slowly and blocks while the backup is silent.
+# Asynchronous replication can lose confirmed writes in a failover. Synchronous replication preserves them even after a
+# false suspicion, provided that the backup stops acknowledging when it takes over. However, it responds more slowly and
+# blocks while the backup is silent.
 
 # %% [markdown] name="dead-notes" tags=["notes"]
 # ### Notes: failure detectors and failover

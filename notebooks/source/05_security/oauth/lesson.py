@@ -311,7 +311,7 @@ for label, text in {"this login": id_token_for(nonce), "another login": id_token
 # %% [markdown] name="photos-summary" tags=["reflect"]
 # ### In short
 #
-# OAuth provides authorization: Ann grants a client a scope, and the client receives an access token instead of her
+# OAuth provides authorization: a user grants a client a scope, and the client receives an access token instead of her
 # password. As long as the resource server checks the token, its user and its scope, the token permits only what she has
 # granted. An access token does not authenticate the visitor who presents it. For logins, OpenID Connect adds the ID
 # token, whose signature, issuer, audience, expiry and nonce the client checks.

@@ -663,7 +663,7 @@ app.run("127.0.0.1", args.port)
 # PKCE stops code injection. The client generates a fresh verifier for each login, and the server binds the code to the
 # verifier's hash. A stolen code is then useless, provided that its challenge came from the user's own login at that
 # server and the verifier stays secret. A secret state stops CSRF by binding the callback to the browser that started
-# the login. Exact addresses and the issuer check prevent codes from being sent to the attacker.
+# the login. Exact redirect URIs and the issuer check prevent codes from being sent to an attacker.
 
 # %% [markdown] name="code-notes" tags=["notes"]
 # ### Notes: what PKCE and the state guarantee

@@ -514,8 +514,8 @@ finally:
 # ZAB puts all writes into a single log, and each server answers reads from its own replica. Suppose that each client
 # sticks to one session, never loses a reply, and never sends a write twice. Then writes are linearizable, and the
 # history as a whole is sequentially consistent. Reads may be stale, in rare cases even after `sync`. After a lost
-# connection, a write may or may not have taken effect, and a read may miss it. A client therefore names its nodes,
-# keeps one, and deletes the others.
+# connection, a write may or may not have taken effect, and a read may miss it. A client that retries a `create`
+# therefore puts a unique id in its nodes' names, keeps one of them, and deletes the others.
 
 # %% [markdown] name="ensemble-notes" tags=["notes"]
 # ### Notes: what ZooKeeper guarantees

@@ -398,8 +398,8 @@ show_crashes(count_orders)
 # After a rebalance, a consumer starts at its group's committed offset. Committing after the work gives at-least-once
 # processing, whereas completing the commit before the work gives at-most-once processing. For exactly-once processing,
 # either make repetition harmless, or store the effect and the next offset in one atomic step. Skip any message below
-# that stored offset, and commit only after the work. Only one consumer at a time may do this work, and each order must
-# appear in the topic only once.
+# that stored offset, and commit only after the work. Only one consumer at a time may do this work, and each piece of
+# work must appear in the topic only once.
 
 # %% [markdown] name="twice-notes" tags=["notes"]
 # ### Notes: each order exactly once
