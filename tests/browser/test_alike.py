@@ -85,7 +85,9 @@ def test_a_chart_says_broken_at_every_width(page: Page):
 
 
 def test_saved_pictures_say_broken():
-    for widget, words in ((broken_chart(), "No late write"), (broken_lab(1), "Nobody writes, rule 0")):
+    lab = broken_lab(1)
+    lab.seek(300)  # a saved picture shows no violation that is still to come
+    for widget, words in ((broken_chart(), "No late write"), (lab, "Nobody writes, rule 0")):
         saved = widget._repr_mimebundle_()[0]
         assert f"Violated property: “{words}”." in saved["text/plain"]
         assert f">Violated property: “{words}”.</text>" in saved["image/svg+xml"]

@@ -563,6 +563,27 @@ def test_the_saved_picture_is_the_opening_unless_a_failure_has_to_be_explained()
     assert picture(failed) == picture(failed, whole_run=True)
 
 
+@pytest.mark.parametrize("picture", ["Lanes", "Cluster"])
+def test_the_saved_picture_and_its_text_show_nothing_that_happens_after_the_opening(picture: str) -> None:
+    case = raft.cases.RESTARTED_VOTER
+    system = raft.cluster(case.nodes, clients=case.clients, server=raft.variants.ForgetfulVoter)
+    lab = Lab(system, seed=case.seed, schedule=case.schedule, until=case.until, start=1, picture=picture)
+    opening, whole = (lab._repr_mimebundle_(exclude=["image/png"], whole_run=flag)[0] for flag in (False, True))
+    drawn = [data["image/svg+xml"].partition("</title>")[2] for data in (opening, whole)]
+    for later in ("crash", "Violated"):
+        assert [later in shapes for shapes in drawn] == [False, True]
+    assert "crash" not in opening["text/plain"] and "crash" in whole["text/plain"]
+
+
+def test_the_saved_picture_of_a_run_that_stopped_early_says_so() -> None:
+    class Unwritten(raft.Server):
+        def on_start(self) -> None:
+            raise NotImplementedError
+
+    data, _ = Lab(raft.cluster(3, server=Unwritten))._repr_mimebundle_(exclude=["image/png"])
+    assert "The run stopped early" in data["image/svg+xml"].partition("</title>")[2]
+
+
 def test_the_state_at_the_cursor_can_be_asked_for(lab: Lab) -> None:
     """Python sees what the picture shows."""
     lab.crash("n1", at=1200)

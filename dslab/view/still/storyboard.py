@@ -64,13 +64,15 @@ def storyboard(
         picture: "Lanes" draws lanes that end at the first violation, unless the run is too long for them.
         violations: each with its event. A disagreement about one index is drawn as lanes, whatever the picture.
         is_observed: the run has neither a seed nor a schedule.
-        only: an event whose frame takes the place of all key frames. The paragraph still tells the whole run.
+        only: the event at which a lab opens. Its frame takes the place of the key frames, and lanes end there. Of
+            what happens later, the paragraph gives only the verdict and the note.
         quorums: how many servers each node waits for, where that is known.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
     """
     verdict = broken_words(broken)
+    stop_note = note if only is not None and not asking else ""  # explains a lab that lacks what its task describes
     note = f"{verdict} {note}".strip()
     if run := interleaving(reading):
         return _of_threads(run, title, also, note, asking, verdict)
@@ -78,26 +80,25 @@ def storyboard(
     declared.quorums = quorums or {}
     facts, says = facts or survey(reading), says or narrate_with_story(reading, declared)[0]
     frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
+    if only is not None:
+        frames = [event for event in frames if event <= only]
+        violations, verdict = (), ""  # they would give the end away
     *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
-    first_fault = next((event for event in facts["interesting"] if reading.events[event].kind in BREAKS), None)
-    captions = [_caption(facts, says, event, scene, declared, first_fault)
-                for event, scene in zip(frames, scenes, strict=True)]
-    if asking:
-        captions = [Said((fact, "")) for fact, _ in captions]
-    ending = "" if asking else _ending(last, facts, declared)
+    captions = _captions(reading, facts, says, frames, scenes, declared, asking)
+    ending = "" if asking or only is not None else _ending(last, facts, declared)
     paragraph = _paragraph(reading, declared, is_observed, frames, captions, ending, note)
     heading = text(PAD + 4, 30, title or f"{reading.trace.system}, seed {reading.trace.seed}", 15, INK, 650)
     heading += describe([f"Title: {title}" if title else ""])  # only this names the rule that a proof switches off
-    if lanes := _lanes(reading, declared, picture, () if asking else violations, beside):
+    if lanes := _lanes(reading, declared, picture, () if asking else violations, beside, only):
         steps_told = describe(lanes.text.replace(". At ", ".\nAt ").splitlines())
         shapes = f'{steps_told}<g transform="translate(0 40)">{lanes.body}</g>'
-        svg = _judged_sheet(lanes.width, lanes.height + 48, paragraph, heading + shapes, verdict)
+        svg = _judged_sheet(lanes.width, lanes.height + 48, paragraph, heading + shapes, verdict, stop_note)
         return Storyboard(svg, paragraph)
     if only is not None:
         frame = cluster(reading, scene_at(reading, only), only, reply_types(reading), "", beside, asking, declared)
         heading += describe([f"The picture shows the run at {reading.events[only].time_us / 1e6:.3f} s."])
         shapes, height = _single_frame(frame, note if asking else "")
-        return Storyboard(_judged_sheet(WIDTH, height, paragraph, heading + shapes, verdict), paragraph)
+        return Storyboard(_judged_sheet(WIDTH, height, paragraph, heading + shapes, verdict, stop_note), paragraph)
     shapes, width, bottom = _key_frames(reading, frames, scenes, captions, declared, beside, asking)
     line, height = line_map(reading, facts, frames, bottom, width)
     return Storyboard(_judged_sheet(width, height, paragraph, heading + shapes + line, verdict), paragraph)
@@ -116,15 +117,15 @@ def _of_threads(run: Interleaving, title: str | None, also: Sequence[int], note:
 
 
 def _lanes(reading: Reading, declared: Wording, picture: str | None, violations: Sequence[tuple[int, Violation]],
-           beside: str | None) -> Still | None:
-    """Draws the run as lanes; None if it is to be shown in key frames."""
+           beside: str | None, only: int | None) -> Still | None:
+    """Draws the run as lanes, up to `only` or its first violation; None if it is to be shown in key frames."""
     trace, in_order = reading.trace, sorted(violations, key=lambda found: found[0])
     for event, violation in in_order:
         if disagreement := lay_out_disagreement(trace, declared, event, violation):
             return draw(trace, declared, disagreement, violation, LANES_WINDOW, LANES_WIDTH)
     if picture != "Lanes":
         return None
-    last, first_violation = in_order[0] if in_order else (None, None)
+    last, first_violation = in_order[0] if in_order else (only, None)
     layout = lay_out(reading, declared, last, beside)
     return draw(trace, declared, layout, first_violation, LANES_WINDOW, LANES_WIDTH) if layout.stop is None else None
 
@@ -155,10 +156,13 @@ def _single_frame(frame: str, question: str) -> tuple[str, float]:
     return "".join(shapes), HEAD + FRAME.bottom * SINGLE_SCALE + PAD
 
 
-def _judged_sheet(width: float, height: float, paragraph: str, body: str, verdict: str) -> str:
-    """A sheet with the verdict in its last lines."""
+def _judged_sheet(width: float, height: float, paragraph: str, body: str, verdict: str, remark: str = "") -> str:
+    """A sheet with the verdict and a remark in its last lines."""
     for line in wrapped(valid_xml(verdict), width - 2 * PAD, 14):  # bold is wider
         body, height = body + note_mark(PAD + 4, height + 6, line, DANGER, bold=True, size=13), height + 20
+    for line in wrapped(valid_xml(remark), width - 2 * PAD, 13):
+        body += note_mark(PAD + 4, height + 6, line, INK2, size=13)
+        height += 20
     return sheet(width, height, paragraph, body)
 
 
@@ -186,6 +190,17 @@ def _wrap(words: str, width: int) -> list[str]:
             lines.append("")
         lines[-1] = f"{lines[-1]} {word}".strip()
     return lines
+
+
+def _captions(reading: Reading, facts: dict[str, Any], says: dict[int, Said], frames: list[int], scenes: list[Scene],
+              declared: Wording, asking: bool) -> list[Said]:
+    """Returns a caption for each frame, without its reason while a prediction is open."""
+    first_fault = next((event for event in facts["interesting"] if reading.events[event].kind in BREAKS), None)
+    captions = [_caption(facts, says, event, scene, declared, first_fault)
+                for event, scene in zip(frames, scenes, strict=True)]
+    if asking:
+        return [Said((fact, "")) for fact, _ in captions]
+    return captions
 
 
 def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Scene, declared: Wording,
