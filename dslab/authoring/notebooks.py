@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from typing import Any
 
@@ -9,6 +10,7 @@ import nbformat
 from nbformat import NotebookNode
 
 from dslab.authoring.cells import Source, SourceCell
+from dslab.authoring.folders import FINAL, MIDTERM
 from dslab.authoring.folding import fold_label, with_heading
 from dslab.authoring.links import anchors_of, without_fragments
 from dslab.authoring.pictures import with_drawings
@@ -24,6 +26,11 @@ from dslab.view.glossary import with_definitions
 _KERNEL = {"name": "python3", "display_name": "Python 3 (ipykernel)", "language": "python"}
 _FRAME = ('<div class="dslab-algorithm" style="box-sizing: border-box; '  # VS Code gives every div the full width
           'border: 2px solid #3b86b8; border-radius: 6px; padding: 12px 16px">')
+# The course's extension hides this line. It stays true in editors that lack the extension, such as VS Code.
+READERS_NOTE = ('<p class="dslab-readers-note"><em>The labs in this notebook are only pictures until their cells are '
+                "run. If you can't run cells here, get a copy of the course and enter "
+                "<code>python3 -m dslab lab</code> in its folder.</em></p>")
+_TITLE = re.compile(r"^(# .*)\n*", re.MULTILINE)
 
 # nbval does not run a cell with this tag, and neither does the build.
 SKIP_TAG = "nbval-skip"
@@ -145,7 +152,17 @@ def _page(task: SourceCell) -> NotebookNode:
 def student_notebook(source: Source) -> NotebookNode:
     """The handout: stubs for solutions; no solution, mutant or hidden cell."""
     source = with_questions(source)
-    return _notebook(source, student_cells(source), "student")
+    notebook = _notebook(source, student_cells(source), "student")
+    has_labs = any(cell.is_code("play") or cell.is_code("predict") for cell in source.cells)
+    if has_labs and source.name not in (MIDTERM, FINAL):  # a practice exam saves no picture
+        _add_readers_note(notebook.cells[0])
+    return notebook
+
+
+def _add_readers_note(first: NotebookNode) -> None:
+    """Put the note below the notebook's title. A cell of its own would leave a gap where the note is hidden."""
+    if first.cell_type == "markdown":
+        first.source = _TITLE.sub(lambda title: f"{title[1]}\n\n{READERS_NOTE}\n\n", first.source, count=1).rstrip()
 
 
 def _folded_cell(cell: SourceCell) -> NotebookNode:

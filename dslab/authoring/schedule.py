@@ -10,7 +10,7 @@ from typing import Any
 from dslab.authoring.cells import BuildError
 from dslab.authoring.course import Course
 from dslab.authoring.expected import expected_problems, expected_reading, problem_number
-from dslab.authoring.folders import LESSON, is_workshop, notebook_name
+from dslab.authoring.folders import FINAL, LESSON, MIDTERM, is_workshop, notebook_name
 from dslab.authoring.lint.omissions import needs_of
 from dslab.authoring.parts import Part, parts_of
 from dslab.authoring.quiz import quizzed_notebooks
@@ -21,7 +21,7 @@ from dslab.authoring.weights import read_builds, read_hours, read_minimum, read_
 from dslab.authoring.workshop_groups import workshop_groups
 from dslab.sim.wording import listed
 
-PROJECT, MIDTERM, FINAL = "08-design-project", "09-midterm", "10-final"
+PROJECT = "08-design-project"
 KINDS = {PROJECT: "project", MIDTERM: "midterm", FINAL: "final"}
 _PROJECT_WEEKS = 4
 

@@ -11,9 +11,9 @@ from pathlib import Path
 from dslab.authoring.build_titles import build_labels
 from dslab.authoring.cells import BuildError
 from dslab.authoring.course import Course, place_of, read_course
-from dslab.authoring.folders import notebook_name
+from dslab.authoring.folders import FINAL, MIDTERM, notebook_name
 from dslab.authoring.quiz import QUIZ_MINUTES, with_rule_on_models
-from dslab.authoring.schedule import FINAL, MIDTERM, PROJECT, Schedule, Work, dropped_subjects, topics_of
+from dslab.authoring.schedule import PROJECT, Schedule, Work, dropped_subjects, topics_of
 from dslab.authoring.settings import read_settings
 from dslab.authoring.source import read_source
 from dslab.authoring.workload import PartMinutes, minutes_beside_exercises, part_minutes

@@ -7,9 +7,11 @@ from pathlib import Path
 import nbformat
 import pytest
 
-from dslab.authoring.notebooks import instructor_notebook, student_notebook
+from dslab.authoring.folders import NOTEBOOKS, notebook_place
+from dslab.authoring.notebooks import READERS_NOTE, instructor_notebook, student_notebook
 from dslab.authoring.source import parse_source
 from dslab.grading.reading import regions
+from tests.sections import shipped_sources
 
 
 @pytest.fixture
@@ -35,6 +37,21 @@ def test_the_handout_has_stubs_and_nothing_else_of_the_answers(source):
         "    # both numbers count\n"
         '    raise NotImplementedError("write your answer here")'
     )
+
+
+def test_only_the_handout_tells_a_reader_that_its_labs_are_pictures():
+    """An assignment is released from the instructor's notebook, which has no saved pictures."""
+    text = '# %% [markdown] name="title"\n# # Sums\n#\n# We add.\n\n# %% name="lab" tags=["play"]\n1 + 1\n'
+    source = parse_source(Path("01_sums.py"), text)
+    assert student_notebook(source).cells[0].source.endswith(f"# Sums\n\n{READERS_NOTE}\n\nWe add.")
+    assert READERS_NOTE not in instructor_notebook(source).cells[0].source
+
+
+@pytest.mark.slow
+def test_exactly_the_notebooks_with_saved_pictures_have_the_readers_note():
+    for source in shipped_sources():
+        has_pictures = '"plays": true' in (NOTEBOOKS / notebook_place(source.path)).read_text("utf-8")
+        assert (READERS_NOTE in student_notebook(source).cells[0].source) == has_pictures, source.name
 
 
 def test_the_instructor_has_solutions_and_hidden_checks(source):

@@ -10,6 +10,7 @@ import pytest
 from playwright.sync_api import expect
 
 from dslab import HistoryChart, puzzle
+from dslab.authoring.notebooks import READERS_NOTE
 
 from .test_next_day import course as course
 from .test_next_day import day, open_notebook
@@ -53,9 +54,12 @@ def test_jupyterlab_offers_the_text_of_a_saved_picture_and_of_a_plot(page, cours
     output = nbformat.v4.new_output("display_data", stored, metadata=metadata)
     notebook = nbformat.read(course / "notebooks" / "00-start-here.ipynb", 4)
     notebook.cells = [nbformat.v4.new_code_cell("", outputs=[output]), nbformat.v4.new_code_cell(PLOT)]
+    notebook.cells.insert(0, nbformat.v4.new_markdown_cell(f"# Pictures\n\n{READERS_NOTE}"))
     nbformat.write(notebook, course / "notebooks" / "pictures.ipynb")
     with day(course) as address:
         open_notebook(page, address.format("pictures"))
+        expect(page.get_by_role("heading", name="Pictures")).to_be_visible()
+        expect(page.locator(".jp-RenderedMarkdown .dslab-readers-note")).to_have_css("display", "none")
         page.evaluate(RUN_LAST_CELL)
         expect(page.get_by_role("img", name="A plot of the time without a leader")).to_be_visible()
         for index, (key, line) in enumerate([("Enter", "F, from"), ("Space", "<b>ours: median 200 ms")]):

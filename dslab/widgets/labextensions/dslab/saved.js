@@ -10,6 +10,7 @@ const VIEW = "application/vnd.jupyter.widget-view+json", SVG = "image/svg+xml", 
 const PICTURE_MS = 500, BUTTON_MS = 8000;
 const STYLE = `
 .jp-RenderedSVG:not(.jp-mod-unconfined) > img { max-width: 100%; height: auto; }
+.dslab-readers-note { display: none; } /* here, each picture says how to start its lab */
 .dslab-saved {
   box-sizing: border-box; max-width: 962px; overflow: hidden; border: 1px solid var(--jp-border-color1, #c8c8c9); border-radius: 8px;
   background: #fff; font: 400 13px/1.45 var(--jp-ui-font-family, system-ui, sans-serif); font-size: var(--jp-ui-font-size1, 13px);
