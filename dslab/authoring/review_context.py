@@ -14,8 +14,12 @@ _QUOTATION = re.compile(r"\{\{(.+?)\}\}", re.DOTALL)
 _REFERENCE = re.compile(r"\s+\([AGMR]\d+\b[^()]*\)")  # such as "(R3 of part 2.3)", which only backs up its sentence
 _INSTRUCTION = re.compile(r"(?s)(?:^|(?<=[.?]\s))(?:Make your prediction|Answer \w+ question|Run the|Press|Click)\b.*")
 _STEPS = re.compile(r"\d+\. .*?\b(?:Press|Click|Set|Drag)\b", re.DOTALL)
-_LABELS = re.compile(r"\b([AGMR])(\d+)(?:\s+to\s+\1(\d+))?\b(?!\s+of\s+(?:part\s+)?\d)")
+_CODE_OR_HEADING = re.compile(r"(?ms)^```.*?^```|(^#+ [^\n]*)")
+_LABELS = re.compile(r"\b([AGMR])(\d+)(?:\s+to\s+\1(\d+))?\b")
 _RESULT = re.compile(rf"\b(?:{RESULTS}|Problem)\s+\d+(?:\.\d+)*")
+_OF_ANOTHER_PART = re.compile(  # such as "R3, R5 and R11 to R14 of part 2.3"
+    r"\b(?:[AGMR]|Problem\s+)\d+(?:(?:,|,?\s+(?:and|or|to))\s+[AGMR]\d+)*\s+of\s+(?:part\s+)?\d"
+)
 _EVENT = re.compile(r"(?ms)^\*\*([^*]+)\*\*(.*?)(?=^\*\*|\Z)")
 _PROBLEM = re.compile(r"(?ms)^\*\*(Problem \d+)[^*]*\*\* *(.*?)(?=^<details|\Z)")
 
@@ -43,8 +47,10 @@ def text_above(cell: SourceCell, cells: Sequence[SourceCell]) -> str:
     above = cells[: cells.index(cell)]
     if not above or above[-1].kind != "markdown":
         return ""
-    # What precedes the last heading concludes the lab before.
-    text = re.split(r"(?m)^#+ .*", FOLDED.sub("", above[-1].text))[-1]
+    text = FOLDED.sub("", above[-1].text)
+    # What precedes the last heading concludes the lab before. A comment in a block of code is no heading.
+    heading_ends = [found.end() for found in _CODE_OR_HEADING.finditer(text) if found[1]]
+    text = text[max(heading_ends, default=0) :]
     paragraphs = [_INSTRUCTION.sub("", paragraph) for paragraph in text.split("\n\n") if not _STEPS.match(paragraph)]
     return _REFERENCE.sub("", "\n\n".join(paragraphs))
 
@@ -62,6 +68,8 @@ def _stated(statements: dict[str, str], labels: set[str], part: Part) -> str:
 
 
 def _labels_in(text: str, part: Part) -> set[str]:
+    """Return the labels of this part's statements that a text may mean. Each part numbers its rules from 1."""
+    text = _OF_ANOTHER_PART.sub("", text)
     labels = {" ".join(label.split()) for label in _RESULT.findall(text)}
     for letter, first, last in _LABELS.findall(text):
         labels |= {f"{letter}{number}" for number in range(int(first), int(last or first) + 1)}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from itertools import zip_longest
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -84,12 +85,17 @@ class Review(InCell, anywidget.AnyWidget):
         mistakes = Mistakes(self._folder)
         questions = self._data.get("questions", {}) | self._data.get("unasked", {})
         waiting = {mistake.id for mistake in mistakes.waiting()}
-        places = []
+        cells_by_lesson = defaultdict(list)
         for name, question in questions.items():
             mistake = mistakes.by_id.get(name)
             if mistake and not mistake.is_retired and name not in waiting:
-                lesson = self._data["lessons"][question["lesson"]]
-                places.append({"title": lesson["title"], "place": lesson["place"], "cell": name})
+                cells_by_lesson[question["lesson"]].append(name)
+        places = []
+        for key, cells in cells_by_lesson.items():
+            lesson = self._data["lessons"][key]
+            for number, cell in enumerate(cells, 1):
+                which = f", mistake {number} of {len(cells)}" if len(cells) > 1 else ""  # or the links would look alike
+                places.append({"title": lesson["title"] + which, "place": lesson["place"], "cell": cell})
         text = f"Review cannot ask {len(places)} of your mistakes. Such a question needs its lesson, so try it there:"
         return {"unasked": {"text": text, "places": places}} if places else {}
 

@@ -7,10 +7,13 @@ from html import unescape
 
 import pytest
 
+from dslab.authoring.cells import SourceCell
 from dslab.authoring.course import read_course
 from dslab.authoring.folders import NOTEBOOKS
+from dslab.authoring.parts import Part
 from dslab.authoring.questions import problems_of
 from dslab.authoring.review import review_data_of, review_warnings
+from dslab.authoring.review_context import cited_by, text_above
 from dslab.problems import Problem
 from dslab.problems.keys import run_key
 
@@ -61,10 +64,32 @@ def test_every_label_that_a_question_cites_is_defined_in_what_review_shows(data)
         ("storm-problem-rates", ["Theorem 4.5.1.", "A6."]),
         ("frees-problem-pause", ["Claim 6.1.2."]),
         ("follower-predict", ["self.applied = m.index"]),
+        ("handover-predict", ["self.moved = m.key", "reads at 200 ms"]),
+        ("balance-problem-rates", ["fraction of time that it is busy"]),
+        ("tls-problem-marks", ["A chain of trust is"]),
+        ("histories-notes-without", ["An operation's point is"]),
+        ("ensemble-follower", ["leader decides when a session expires", "c1 and z1 can reach each other"]),
     ],
 )
 def test_a_question_has_the_facts_that_decide_its_answer(data, name, facts):
     assert [fact for fact in facts if fact not in shown(data["questions"][name])] == []
+
+
+@pytest.mark.parametrize(
+    "foreign", ["R2 of part 9.9", "R1 to R2 of part 9.9", "R1 and R2 of 9.9", "R1, R2 or R4 of 9.9"]
+)
+def test_a_rule_of_another_part_is_not_replaced_by_this_parts_rule_of_that_number(foreign):
+    rules = "- **R1.** Ask.\n- **R2.** Wait.\n- **R3.** Reply."
+    notes = SourceCell("markdown", "notes", rules, 1, tags=("notes",))
+    part = Part(number="", title="", section="", path=NOTEBOOKS, opening=(), cells=(notes,))
+    assert cited_by(f"Compare R3 with {foreign}.", part).strip() == "**R3.** Reply."
+
+
+def test_a_comment_in_the_code_above_a_prediction_does_not_cut_its_set_up():
+    set_up = "Both threads run this:\n\n```python\n# no lock\nx += 1\n```"
+    task = SourceCell("markdown", "task", f"The last lab is over.\n\n### Two threads\n\n{set_up}", 1)
+    lab = SourceCell("code", "lab", "Lab(system, predict=Prediction(**QUESTION))", 12)
+    assert text_above(lab, [task, lab]).strip() == set_up
 
 
 def test_no_question_shows_a_solution_or_an_instruction_for_its_lab(data):

@@ -136,6 +136,8 @@ def test_mistakes_that_cannot_be_asked_are_counted_and_linked(tmp_path, on_day, 
     assert review.page["unasked"]["text"].startswith("Review cannot ask 2 of your mistakes.")
     places = [(place["place"], place["cell"]) for place in review.page["unasked"]["places"]]
     assert places == [("02-consensus.ipynb", "lab"), ("02-consensus.ipynb", "code")]
+    titles = [place["title"] for place in review.page["unasked"]["places"]]
+    assert titles == ["2.3 Raft, mistake 1 of 2", "2.3 Raft, mistake 2 of 2"]
 
 
 def test_a_sitting_goes_on_if_the_record_cannot_be_written(tmp_path, on_day):
