@@ -8,7 +8,8 @@ posts {dslab: "ready"} to its parent in both cases.
 
     #embedded  The widget alone. It posts {dslab: "height", px} and {dslab: "moment", moment} when these change.
     #present   The widget in presenter mode, light. It takes {dslab: "key", key} as a key that is pressed, and posts
-               {dslab: "beyond", by: 1 or -1} when PageDown or PageUp has nowhere to go.
+               {dslab: "beyond", by: 1 or -1} when PageDown or PageUp has nowhere to go. Once it has been sent
+               {dslab: "deck"}, it posts the keys that are pressed after a click as {dslab: "stroke", stroke}.
 """
 
 from __future__ import annotations

@@ -25,6 +25,8 @@ def check(site, page):
     deck = site.with_name(f"{site.name}-presenter") / "slides" / "2.4.html"
     page.emulate_media(reduced_motion="reduce")     # a lab then stands at its next moment as soon as it has the key
     there_and_back(deck, page)
+    keys_work_after_a_click_on_a_run(page)
+    the_keyboard_operates_a_run(page)
     page.emulate_media(reduced_motion="no-preference")
     the_speakers_window_leads(page)
     page.get_by_role("link", name="Notes", exact=True).filter(visible=True).last.dispatch_event("click")
@@ -71,6 +73,60 @@ def there_and_back(deck, page):
         played, undone = ([event for at, event in way if at == run] for way in (there, back))
         assert played == sorted(played) and played[0] < played[-1], (run, played)
         assert undone == sorted(undone) and (undone[0], undone[-1]) == (played[0], played[-1]), (run, played, undone)
+
+
+def first_run(page):
+    page.evaluate("Reveal.slide(Reveal.getIndices(document.querySelector('[data-page]')).h)")
+    page.wait_for_selector("section.present.ready")
+    return page.frame_locator("section.present iframe")
+
+
+def keys_work_after_a_click_on_a_run(page):
+    run = first_run(page)
+    slide, play = place(page), run.locator(".ds-play")
+
+    def click_and_press(clicked, key):
+        clicked.first.click()
+        page.keyboard.press(key)
+
+    for key, state in (("b", "Reveal.isPaused()"), ("o", "Reveal.isOverview()")):
+        click_and_press(play, key)
+        page.wait_for_function(state)
+        page.keyboard.press(key)
+        page.wait_for_function(f"!{state}")
+    with page.expect_popup() as opened:
+        click_and_press(play, "s")
+    opened.value.close()
+    click_and_press(play, "f")
+    page.wait_for_function("document.fullscreenElement")
+    page.evaluate("document.exitFullscreen()")
+    for clicked in (run.locator(".dslab-node"), run.get_by_role("button", name="Menu")):
+        click_and_press(clicked, "n")
+        page.wait_for_function(f"Reveal.getIndices().h === {slide + 1}")
+        first_run(page)
+        page.keyboard.press("Escape")   # which closes what the click has opened
+    run.locator(TIME_LINE).first.click(position={"x": 1, "y": 5})
+    page.keyboard.press("ArrowLeft")    # no main moment comes earlier
+    page.wait_for_function(f"Reveal.getIndices().h === {slide - 1}")
+
+
+def the_keyboard_operates_a_run(page):
+    run = first_run(page)
+    slide, line = place(page), run.locator(TIME_LINE).first
+    run.locator(".ds-say").first.click()
+    for _ in range(30):
+        page.keyboard.press("Tab")
+        if line.evaluate("line => line.matches(':focus')"):
+            break
+    page.keyboard.press("End")
+    last = int(line.get_attribute("aria-valuenow"))
+    page.keyboard.press("ArrowLeft")
+    expect(line).to_have_attribute("aria-valuenow", str(last - 1))
+    expect(line).to_be_focused()
+    for key in ("Home", "Escape", "n"):
+        page.keyboard.press(key)
+    page.wait_for_function(f"Reveal.getIndices().h === {slide + 1}")
+    page.evaluate("Reveal.slide(0)")
 
 
 def the_speakers_window_leads(page):

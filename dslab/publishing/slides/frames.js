@@ -44,10 +44,15 @@ export function listen(turn, swiped) {
     const slide = [...document.querySelectorAll("iframe")].find((one) => one.contentWindow === source)?.parentElement;
     if (!slide) return;
     if (data?.dslab === "ready") {
+      frameOf(slide).contentWindow.postMessage({ dslab: "deck" }, "*");
       slide.classList.add("ready");
       slide.dispatchEvent(new Event("dslab-ready"));
     }
     if (data?.dslab === "beyond" && slide.classList.contains("present")) turn(data.by);
     if (data?.dslab === "swipe" && slide.classList.contains("present")) swiped(data.by);
+    if (data?.dslab === "stroke") {
+      frameOf(slide).blur(); // so that the following keys come here directly
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { ...data.stroke, bubbles: true, cancelable: true }));
+    }
   });
 }

@@ -1,5 +1,6 @@
 // What runs a widget in an exported page, and speaks for it to the page around its frame. See widgets/export.py.
 import { watchMoment } from "./proof/moment.js";
+import { shareKeysWithDeck } from "./shared/deckkeys.js";
 import { watchSwipes } from "./shared/swipes.js";
 
 /** The traits, from the page's data blocks. It cannot `send`, by which a widget knows that there is no kernel. */
@@ -27,8 +28,12 @@ export function runExported(win, draw) {
   if (presenting) {
     doc.addEventListener("dslab-beyond", ({ detail }) => tell("beyond", { by: detail }));
     watchSwipes(doc, (by) => tell("swipe", { by }));
+    /** @type {(key: string) => void} */
+    let giveKey = press;
     win.addEventListener("message", ({ source, data }) => {
-      if (source === win.parent && data?.dslab === "key") press(String(data.key));
+      if (source !== win.parent) return;
+      if (data?.dslab === "deck") giveKey = shareKeysWithDeck(doc, press, (stroke) => tell("stroke", { stroke }));
+      if (data?.dslab === "key") giveKey(String(data.key));
     });
     doc.addEventListener("keydown", (event) => {
       if (event.target === doc.body && !(event.ctrlKey || event.metaKey || event.altKey) && !press(event.key)) event.preventDefault();
