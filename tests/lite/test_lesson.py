@@ -47,6 +47,20 @@ UNTIL_A_SAVE_WAITS = """async () => {
   const isOurs = ({ name }) => name.startsWith("dslab file");
   while (!(await navigator.locks.query()).pending.some(isOurs)) await new Promise(requestAnimationFrame);
 }"""
+CREATE = """(path) => jupyterapp.serviceManager.contents.save(path, { type: "notebook", format: "json",
+  content: { ...jupyterapp.shell.currentWidget.context.model.toJSON(), cells: [] } })"""
+UNTIL_TABS_ARE_STORED = """async (path) => {
+  const { workspaces } = jupyterapp.serviceManager;
+  const inFront = async () => (await workspaces.fetch("default")).data["layout-restorer:data"]?.main.current;
+  while (await inFront() !== `notebook:${path}`) await new Promise(requestAnimationFrame);
+}"""
+WITH_PYTHON = """async (awaited) => {
+  const contexts = () => [...window.jupyterapp?.shell.widgets("main") ?? []].flatMap(({ context }) => context ?? []);
+  const hasPython = ({ sessionContext }) => Boolean(sessionContext.session);
+  const isThere = () => contexts().some((context) => context.path === awaited && hasPython(context));
+  while (!isThere() || !contexts().every(({ isReady }) => isReady)) await new Promise(requestAnimationFrame);
+  return Object.fromEntries(contexts().map((context) => [context.path, hasPython(context)]));
+}"""
 STORED = """async (path) => {
   await window.saved;
   return JSON.stringify((await window.jupyterapp.serviceManager.contents.get(path, { content: true })).content);
@@ -200,6 +214,25 @@ def test_a_link_to_a_part_opens_a_readable_notebook_on_a_phone(playwright, publi
         page.evaluate(OPEN, FIRST)      # a reveal that was left over comes now
         page.evaluate("window.reveal")
         expect(page.locator(".jp-DirListing")).to_be_hidden()
+
+
+def test_only_the_notebook_that_is_shown_starts_python(playwright, publish, tmp_path):
+    first, second, third = FIRST, "second.ipynb", "third.ipynb"
+    with served(publish(tmp_path / "course")) as server, opened(playwright, tmp_path / "profile") as page:
+        server.held = "pyodide.asm.wasm"    # it is enough to see which kernels are asked for
+        page.goto(f"{server.url}lab/")
+        page.wait_for_selector(".dslab-starting")
+        for path in (second, third):
+            page.evaluate(CREATE, path)
+            page.evaluate(OPEN, path)
+        page.evaluate(UNTIL_TABS_ARE_STORED, third)
+        page.reload()
+        assert page.evaluate(WITH_PYTHON, third) == {first: False, second: False, third: True}
+        page.get_by_role("tab", name="second").click()
+        assert page.evaluate(WITH_PYTHON, second) == {first: False, second: True, third: True}
+        page.evaluate(UNTIL_TABS_ARE_STORED, second)
+        page.goto(f"{server.url}lab/lab/index.html?path={first}")     # the link's notebook covers the restored one
+        assert page.evaluate(WITH_PYTHON, first) == {first: True, second: False, third: False}
 
 
 def test_without_https_python_does_not_start_and_stored_work_can_be_downloaded(playwright, publish, tmp_path):

@@ -1,4 +1,5 @@
 // Makes JupyterLite's kernel answer as ipykernel does, where the course depends on that. Python's side is dslab/lite/kernel.py.
+import { opening } from "./opening.js";
 
 const PLUGIN = "@jupyterlite/pyodide-kernel-extension:kernel", RELOADED = "dslab-reloaded", WORKER_MS = 5000, INSTALL_MS = 30_000;
 
@@ -60,14 +61,15 @@ async function adapted(create, options) {
 const seen = new WeakMap(); // by the session, which two views of a notebook share
 
 /** Each Python takes seconds and much memory. So the tabs of an earlier visit get theirs only when they are looked at. */
-async function startWhenSeen({ sessionContext: session, node }, app) {
+async function startWhenSeen({ sessionContext: session, content }) {
   if (!seen.has(session)) {
     const initialize = session.initialize.bind(session), once = new Promise((resolve) => { seen.set(session, resolve); });
     // True asks the student to choose a kernel, which is no help after a refusal.
     session.initialize = async () => (await once.then(initialize)) && !(await refusal);
   }
-  await app.restored; // until then, each of them is in front for a moment
-  new IntersectionObserver((entries) => entries.some(({ isIntersecting }) => isIntersecting) && seen.get(session)()).observe(node);
+  await opening; // until then, each of them is in front for a moment
+  // The panel of a hidden tab still intersects the window, whereas its content does not.
+  new IntersectionObserver((entries) => entries.some(({ isIntersecting }) => isIntersecting) && seen.get(session)()).observe(content.node);
 }
 
 /** @type {import("../cells.js").Feature} */
@@ -80,7 +82,7 @@ export async function activate({ app, load, onNotebook }) {
     if (await refusal) throw new Error(await refusal);
     return adapted(create, options);
   });
-  onNotebook((panel) => startWhenSeen(panel, app));
+  onNotebook(startWhenSeen);
   onNotebook(({ sessionContext }) => sessionContext.kernelChanged.connect((_, { newValue: connection }) => {
     const interrupt = connection?.interrupt.bind(connection);
     if (connection) connection.interrupt = () => { kernels.get(connection.id)?.stop(); return interrupt(); };
