@@ -5,7 +5,17 @@ import re
 import pypdf
 from playwright.sync_api import expect
 
+from tests.lite.visit import served
+
 TOO_WIDE = "document.documentElement.scrollWidth > innerWidth"
+PHONE = {"viewport": {"width": 390, "height": 712}, "has_touch": True, "is_mobile": True}
+# As in Safari, where nothing keeps the text in place when something above it grows.
+NO_ANCHORING = "addEventListener('DOMContentLoaded', () => { document.body.style.overflowAnchor = 'none'; })"
+OFF_TARGET_PX = """async () => {
+  for (const _ of [1, 2, 3]) await new Promise(requestAnimationFrame);
+  const target = document.querySelector(":target");
+  return target.getBoundingClientRect().top - parseFloat(getComputedStyle(target).scrollMarginTop);
+}"""
 
 
 def check(site, page):
@@ -16,6 +26,11 @@ def check(site, page):
     follows_a_proof(page)
     plays_a_run(page)
     searches(page)
+    enlarges_with_mouse_and_keys(site, page)
+    with served(site) as server, page.context.browser.new_context(**PHONE) as phone:
+        on_phone = phone.new_page()
+        lands_below_a_run(server.url, on_phone)     # from a disk, the page is ready before it is scrolled
+        enlarges_with_a_finger(on_phone)
     reads_on_a_phone_at_night(site, page)
 
 
@@ -64,9 +79,56 @@ def searches(page):
     field.press("Enter")
     page.get_by_text("“<b>(nowhere”: none").wait_for()
     field.fill("Fencing tokens")
+    expect(page).to_have_url(re.compile(r"search\.html\?q=Fencing\+tokens$"))
+    page.reload()
+    expect(field).to_have_value("Fencing tokens")
     page.locator("#found a").first.click()
     page.wait_for_url("**/4.2.html#*")
     expect(page.locator(".definition:target")).to_contain_text("fencing token")
+
+
+def lands_below_a_run(url, page):
+    """The problem is far below the proof's run, and the figure so near that the run loads and is resized."""
+    page.goto(f"{url}notes/2.4.html")
+    figure = page.locator(".dslab-proof ~ figure figcaption > b").first.inner_text().removesuffix(".")
+    for has_anchoring in (True, False):
+        if not has_anchoring:
+            page.add_init_script(NO_ANCHORING)
+        for name in ("Problem 2.4.1", figure):
+            page.goto(f"{url}notes/search.html?q={name}")
+            page.get_by_role("link", name=name, exact=True).tap()
+            page.wait_for_url("**/2.4.html#*")
+            if name == figure:
+                page.locator(".dslab-proof iframe[style*=height]").wait_for()
+            assert abs(page.evaluate(OFF_TARGET_PX)) < 2, (name, has_anchoring)
+
+
+def enlarges_with_a_finger(page):
+    small, large = page.locator("figure img[width='800']").first, page.get_by_role("dialog").locator("img")
+    small.tap()
+    expect(large).to_have_attribute("alt", small.get_attribute("alt"))
+    assert large.bounding_box()["width"] >= 800 and large.bounding_box()["x"] >= 0
+    scrolled = page.evaluate("scrollY")
+    page.get_by_role("dialog").evaluate("dialog => dialog.scrollTo(dialog.scrollWidth, 0)")
+    assert large.evaluate("image => image.getBoundingClientRect().right <= innerWidth")
+    page.get_by_role("button", name="Close", exact=True).tap()
+    expect(large).to_be_hidden()
+    assert page.evaluate("scrollY") == scrolled
+
+
+def enlarges_with_mouse_and_keys(site, page):
+    page.goto((site / "notes" / "2.4.html").as_uri())
+    link, large = page.locator("figure.run a:has(img)").first, page.get_by_role("dialog").locator("img")
+    link.click()
+    assert large.bounding_box()["width"] > 1.2 * link.locator("img").bounding_box()["width"]
+    expect(large).to_be_in_viewport(ratio=0.99)
+    large.click()
+    expect(large).to_be_hidden()
+    link.press("Enter")
+    expect(large).to_be_visible()
+    page.keyboard.press("Escape")
+    expect(large).to_be_hidden()
+    expect(link).to_be_focused()
 
 
 def reads_on_a_phone_at_night(site, page):

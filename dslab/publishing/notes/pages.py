@@ -40,7 +40,8 @@ def pages(course: Course) -> Files:
     files = {"notes/contents.html": page("contents"), "notes/glossary.html": page("glossary"),
              "notes/search.html": page("search", places=[*_places(notes), *_workshops(course)],
                                        abbreviations=abbreviations(course.notebooks)),
-             **{f"notes/{name}": (HERE / name).read_text("utf-8") for name in ("notes.css", "search.js")}}
+             **{f"notes/{name}": (HERE / name).read_text("utf-8")
+                for name in ("notes.css", "search.js", "enlarge.js")}}
     files["notes/runs.js"] = _script()
     files["notes/notes.css"] += without.STYLE
     parts = [part for chapter in notes.chapters for part in chapter.parts]

@@ -136,5 +136,6 @@ function search() {
 
 field.value = new URLSearchParams(location.search).get("q") ?? "";
 field.addEventListener("input", search);
+field.addEventListener("input", () => history.replaceState(null, "", `?${new URLSearchParams({ q: field.value })}`));
 window.addEventListener("pageshow", search);
 field.focus();

@@ -8,7 +8,7 @@ function recordedRun(doc, { notes, printed, shown, failures }, title) {
   const room = doc.defaultView.innerHeight - ABOVE_RUN_PX;
   const pictures = shown.flatMap(({ page, svg, words }) => (page
     ? [h(doc, "iframe", { loading: "lazy", src: `../${page}?room=${room}#embedded`, title, allowfullscreen: "" }), h(doc, "a", { href: `../${page}` }, "Open it on a page of its own")]
-    : [h(doc, "img", { src: `data:image/svg+xml,${encodeURIComponent(svg)}`, alt: words })]));
+    : [h(doc, "button", { type: "button", class: "enlarge" }, h(doc, "img", { src: `data:image/svg+xml,${encodeURIComponent(svg)}`, alt: words }))]));
   const isRetold = failures && shown.length;
   return [...notes.map((note) => h(doc, "p", { class: "note" }, note)), printed && !isRetold ? h(doc, "pre", { tabindex: 0 }, printed) : "", ...pictures];
 }
@@ -17,6 +17,16 @@ function recordedRun(doc, { notes, printed, shown, failures }, title) {
 function verdictOfTable([, line], keep) {
   if (keep) return { remark: "All switches are on. These lines are not checked automatically." };
   return { failures: { all: [{ line, text: "According to the notes, this line does not hold in this run. It is not checked automatically." }] } };
+}
+
+/** A run reports its height late. If a link has led the reader to a place below it, that place stays where it is. */
+function resizeRun(frame, px) {
+  const win = frame.ownerDocument.defaultView;
+  const target = frame.ownerDocument.querySelector(":target");
+  const before = target?.getBoundingClientRect().top;
+  const isReadingTarget = before >= 0 && before < win.innerHeight && frame.getBoundingClientRect().top < 0;
+  frame.style.height = `${Math.ceil(px)}px`;
+  if (isReadingTarget) win.scrollBy(0, target.getBoundingClientRect().top - before);
 }
 
 function showRecordedProof(root) {
@@ -36,7 +46,7 @@ function showRecordedProof(root) {
 
   doc.defaultView.addEventListener("message", ({ source, data }) => {
     const frame = [...holder.querySelectorAll("iframe")].find(({ contentWindow }) => contentWindow === source);
-    if (frame && data?.dslab === "height" && data.px > 0) frame.style.height = `${Math.ceil(data.px)}px`;
+    if (frame && data?.dslab === "height" && data.px > 0) resizeRun(frame, data.px);
     if (frame && data?.dslab === "moment") proof.update(run, data.moment);
   });
   root.append(...proof.rows, holder);

@@ -94,11 +94,14 @@ export function createProof(root, notes, ask) {
     if (watched) text.reveal(watched);
   }
 
-  const sizes = new doc.defaultView.ResizeObserver(() => doc.defaultView.requestAnimationFrame(() => {
+  function fit() {
     if (root.clientWidth) root.classList.toggle("is-stacked", root.clientWidth / designPixel(root) < BESIDE_FROM_PX);
     if (watched) text.reveal(watched);
-  }));
+  }
+
+  const sizes = new doc.defaultView.ResizeObserver(() => doc.defaultView.requestAnimationFrame(fit));
   sizes.observe(root);
+  fit(); // at once, because a page scrolls to a link's target before the observer reports
   const stopTheme = watchTheme(root, null, () => {});
   return {
     rows: [bar, h(doc, "div", { class: "ds-proof-text" }, about, text.el, status)], update,
