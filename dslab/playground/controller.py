@@ -98,8 +98,8 @@ class Controller:
         if len(positions) == 2:     # the changed lab may now have a server that a fault of the other one names
             side = 1 if name == "beside" else side
             other, changed = positions[1 - side], positions[side]
-            positions[side] = changed._replace(schedule=mirror(other.schedule, other.setup, changed.schedule,
-                                                               changed.setup))
+            schedule = mirror(other.schedule, other.setup, changed.schedule, changed.setup)
+            positions[side] = changed._replace(schedule=schedule, moment=old[0].moment)     # they share one clock
         elif name == "protocol":
             positions = [_started(positions[0])]
         branched = [lab for lab in self.labs if len(lab.branches) > 1]

@@ -149,6 +149,16 @@ def test_a_run_made_with_the_mouse_opens_in_a_fresh_profile(server, page, playwr
     choose_item(first, "Script")
     expect(first).to_contain_text(MARKUP)
     assert page.locator("img[src=x]").count() == 0
+    a_new_lab_shows_the_same_time(page)
+
+
+def a_new_lab_shows_the_same_time(page):
+    moment = page.get_attribute(".dslab-lab", "data-time-us")
+    assert int(moment) > 0
+    for control, protocol, labs in (("Compare with", "", 1), ("Compare with", "bully", 2), ("Protocol", "paxos", 2)):
+        page.get_by_label(control, exact=True).select_option(protocol)
+        settled(page)
+        assert [lab.get_attribute("data-time-us") for lab in page.locator(".dslab-lab").all()] == [moment] * labs
 
 
 def test_both_work_in_a_page_of_another_origin(site, server, page):

@@ -143,6 +143,14 @@ def test_the_figures_agree_with_the_messages_of_the_trace():
     assert [figures.answered for figures in playground.figures()] == [6, 19]
 
 
+def test_a_lab_with_another_protocol_opens_at_the_moment_of_its_neighbour():
+    playground = Controller("raft", nodes=3)
+    playground.lab.seek(412.5)
+    for control, protocol in (("beside", "quorum"), ("protocol", "paxos"), ("beside", "bully")):
+        playground.set(control, protocol)
+        assert [lab.cursor["time_us"] for lab in playground.labs] == [412_500, 412_500]
+
+
 def test_random_faults_lie_ahead_in_both_labs_and_can_be_undone():
     playground = Controller("quorum", nodes=5, beside={"protocol": "paxos", "nodes": 3})
     left, right = playground.labs
