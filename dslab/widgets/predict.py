@@ -13,7 +13,7 @@ from dslab.sim import DslabError
 from dslab.sim.schedule import to_us
 
 from .progress.first_answers import ask_question, note_answers
-from .progress.mistakes import note_mistake, running_prediction
+from .progress.mistakes import note_mistake, note_right_answer, running_prediction
 
 COUNTED_FROM = 3  # answers with the same confidence; fewer say nothing
 _NUMBER = re.compile(r"-?\b\d[\d,]*(?:\.\d+)?")
@@ -94,7 +94,9 @@ class Prediction:
         confidence = confidence if confidence in (1, 2, 3) else None
         how_sure = {"confidence": str(confidence)} if confidence else {}
         note_answers(self._record_name, {"choice": choice, **how_sure}, whole=True)
-        if choice != self.right and (question_id := _for_review.pop(self._record_name, "")):
+        if choice == self.right:
+            note_right_answer(_for_review.get(self._record_name, ""))
+        elif question_id := _for_review.pop(self._record_name, ""):
             wording = {"question": self.question, "options": self.options, "right": self.right}
             note_mistake(question_id, confidence=confidence, prediction=wording)
 

@@ -139,6 +139,14 @@ def test_mistakes_that_cannot_be_asked_are_counted_and_linked(tmp_path, on_day, 
     titles = [place["title"] for place in review.page["unasked"]["places"]]
     assert titles == ["2.3 Raft, mistake 1 of 2", "2.3 Raft, mistake 2 of 2"]
 
+    prediction = Prediction(**raft.questions.VOTER)
+    Lab(raft.cluster(3), until=100, predict=prediction).answer(prediction.right, 3)
+    mistakes.note_right_answer(PROBLEM)  # which Review can ask, so the lesson does not count
+    review = Review()
+    assert review.page["total"] == 1
+    tell(review, "next")
+    assert [place["cell"] for place in review.page["unasked"]["places"]] == ["code"]
+
 
 def test_a_sitting_goes_on_if_the_record_cannot_be_written(tmp_path, on_day):
     mistakes.note_mistake(PROBLEM)

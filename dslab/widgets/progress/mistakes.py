@@ -90,6 +90,8 @@ class Mistakes:
             mistake.attempt = entry.get("attempt", mistake.attempt)
             mistake.prediction = entry.get("prediction", mistake.prediction)
             mistake.streak = 0
+        elif mistake and entry.get("retires"):
+            mistake.streak = len(WAITS)
         elif mistake and mistake.due <= day:  # a second tab may have asked the same question today
             mistake.streak += 1
         else:
@@ -99,7 +101,7 @@ class Mistakes:
         self.by_id[mistake.id] = mistake
 
     def add(self, question_id: str, *, right: bool, **details: Any) -> None:
-        """Record an answer. `details` are the attributes of `Mistake` that it sets.
+        """Record an answer. `details` are the attributes of `Mistake` that it sets, or `retires=True`.
 
         Raises:
             OSError: the file cannot be written.
@@ -143,6 +145,15 @@ def note_mistake(question_id: str, **details: Any) -> None:
         return  # running the same cell again, as *Run All* does, is not a new answer
     with suppress(OSError):  # the lesson must go on in a folder that cannot be written
         mistakes.add(question_id, right=False, **details)
+
+
+def note_right_answer(question_id: str) -> None:
+    """Retire a mistake that *Review* cannot ask, since its lesson is the only place in which to correct it."""
+    mistakes = Mistakes(course_folder(kernel_folder()))
+    earlier = mistakes.by_id.get(question_id)
+    if earlier and not earlier.is_retired and question_id in read_data(mistakes.folder, REVIEW).get("unasked", {}):
+        with suppress(OSError):
+            mistakes.add(question_id, right=True, retires=True)
 
 
 def running_prediction() -> str:
