@@ -20,7 +20,7 @@ from IPython.display import JSON
 from dslab.release.cells import Notebook, directives, fingerprint, parse, to_bytes
 from dslab.release.files import BACKUPS, Files, names_below
 from dslab.release.given import Given, State, given_in
-from dslab.release.plan import plan_update
+from dslab.release.plan import plan_update, work_in
 
 STAMP = "dslab_site"    # in a notebook's metadata
 
@@ -37,10 +37,6 @@ def _stamp_in(data: bytes | None) -> dict[str, Any]:
     return stamp if isinstance(stamp, dict) and isinstance(stamp.get("cells"), dict) else {"cells": {}}
 
 
-def _texts(data: bytes | None) -> list[str]:
-    return [cell["source"] for cell in (parse(data or b"") or {"cells": []})["cells"]]
-
-
 def update(folder: Path, places: Iterable[str], fetch: Callable[[str], bytes]) -> list[str]:
     """Updates the notebooks in a folder, after it has copied each that will change. Returns lines for the student.
 
@@ -55,24 +51,36 @@ def update(folder: Path, places: Iterable[str], fetch: Callable[[str], bytes]) -
     changes, notes = _planned(old, new)
     if not changes:
         return ["Your notebooks are up to date."]
-    backup = next(path for number in itertools.count(1)
-                  if not (path := folder / BACKUPS / f"{date.today()}-{number}").exists())
     # If this is cut short, an answer that moves must be in its new place before it has left the old one.
     order = sorted(changes, key=lambda name: (changes[name] is None, "came from" not in "".join(notes.get(name, ()))))
     changes = {name: changes[name] for name in order}
-    for root, files in ((backup, {name: old[name] for name in changes if name in old}), (folder, changes)):
-        for name, data in files.items():
-            path = root / name.removeprefix("notebooks/")
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.unlink() if data is None else path.write_bytes(data)
+    backup = write_with_backup(folder, {name: old[name] for name in changes if name in old}, changes)
     return [*(f"{name.removeprefix('notebooks/')}: {'; '.join(dict.fromkeys(notes.get(name, ['updated'])))}."
               for name in sorted(changes)), f"Your old notebooks are in the folder {backup.relative_to(folder)}."]
 
 
+def write_with_backup(folder: Path, old: Files, changes: dict[str, bytes | None]) -> Path:
+    """Write `old` into a new backup, which is returned, and only then change the folder of notebooks."""
+    backup = next(path for number in itertools.count(1)
+                  if not (path := folder / BACKUPS / f"{date.today()}-{number}").exists())
+    for root, files in ((backup, old), (folder, changes)):
+        for name, data in files.items():
+            path = root / name.removeprefix("notebooks/")
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.unlink() if data is None else path.write_bytes(data)
+    return backup
+
+
+def stamped_in(notebooks: Files) -> Given:
+    """Return the fingerprints in the stamps of these notebooks."""
+    stamps = {name: _stamp_in(data)["cells"] for name, data in notebooks.items()}
+    received = {(name, "an earlier edition") for name, cells in stamps.items() if cells}
+    return received | {(name, str(value)) for cells in stamps.values() for name, value in cells.items()}
+
+
 def _planned(old: Files, new: Files) -> tuple[dict[str, bytes | None], dict[str, list[str]]]:
     """The new content of each notebook that changes, or None to remove it, and what there is to say about it."""
-    received: Given = {(name, "an earlier edition") for name, data in old.items() if _stamp_in(data)["cells"]}
-    received |= {(name, str(value)) for data in old.values() for name, value in _stamp_in(data)["cells"].items()}
+    received = stamped_in(old)
     with tempfile.TemporaryDirectory() as copy:
         for name, data in old.items():
             Path(copy, name).parent.mkdir(parents=True, exist_ok=True)
@@ -82,7 +90,7 @@ def _planned(old: Files, new: Files) -> tuple[dict[str, bytes | None], dict[str,
     for name, (before, after) in plan.changes.items():
         if after is None:
             changes[name] = None
-        elif _stamp_in(before) != _stamp_in(new[name]) or _texts(before) != _texts(after):
+        elif _stamp_in(before) != _stamp_in(new[name]) or work_in(before or b"") != work_in(after):
             notebook: Any = parse(after)
             notebook["metadata"][STAMP] = _stamp_in(new[name])
             changes[name] = to_bytes(notebook)

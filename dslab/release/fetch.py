@@ -6,7 +6,7 @@ import re
 import stat
 import tempfile
 import zipfile
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
@@ -36,48 +36,58 @@ class Course:
     commit: str | None = None
 
 
-def _refused(reason: str) -> CourseError:
-    return CourseError(f"Nothing was changed, because {reason}: ask your lecturer for the course's zip file or URL")
+class Refused(CourseError):
+    """A source of files cannot be used, for this `reason`."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(f"Nothing was changed, because {reason}: ask your lecturer for the course's zip file or URL")
+        self.reason = reason
+
+
+def is_unsafe(name: str) -> bool:
+    """Return whether a path may lead to another file than it seems to, on any system."""
+    return len(name) > 240 or not name.isprintable() or any(map(_UNSAFE.fullmatch, name.split("/")))
 
 
 def _check_listing(listing: Sequence[tuple[str, int]]) -> None:
     """Refuse paths and sizes that no course has."""
     if len(listing) > MAX_FILES or sum(size for _, size in listing) > MAX_BYTES:
-        raise _refused(f"the new course exceeds the limit of {MAX_FILES:,} files or {MAX_BYTES // 10**6} MB")
+        raise Refused(f"its content exceeds the limit of {MAX_FILES:,} files or {MAX_BYTES // 10**6} MB")
     for name, size in listing:
-        if len(name) > 240 or not name.isprintable() or any(map(_UNSAFE.fullmatch, name.split("/"))):
-            raise _refused(f"the path {name[:240]!r} is not safe to write")
+        if is_unsafe(name):
+            raise Refused(f"the path {name[:240]!r} is not safe to write")
         if name.endswith((".ipynb", RELEASED)) and size > MAX_NOTEBOOK:
-            raise _refused(f"{name} is larger than {MAX_NOTEBOOK // 10**6} MB")
+            raise Refused(f"{name} is larger than {MAX_NOTEBOOK // 10**6} MB")
     taken = {str(above) for name, _ in listing for above in PurePosixPath(name.casefold()).parents}
     for name, _ in listing:
         if name.casefold() in taken:
-            raise _refused(f"{name} appears twice")
+            raise Refused(f"{name} appears twice")
         taken.add(name.casefold())
 
 
-def _unzipped(archive: zipfile.ZipFile) -> Files:
-    entries = [entry for entry in archive.infolist() if not entry.is_dir() and not is_local(entry.filename)]
+def _unzipped(archive: zipfile.ZipFile, skip: Callable[[str], bool]) -> Files:
+    entries = [entry for entry in archive.infolist() if not entry.is_dir() and not skip(entry.filename)]
     _check_listing([(entry.filename, entry.file_size) for entry in entries])
     files = {}
     for entry in entries:
         if stat.S_ISLNK(entry.external_attr >> 16) or entry.compress_type not in _BOUNDED:
-            raise _refused(f"{entry.filename} is a link or uses an unsupported compression method")
+            raise Refused(f"{entry.filename} is a link or uses an unsupported compression method")
         with archive.open(entry) as file:
             files[entry.filename] = file.read(entry.file_size + 1)  # without a size, all is inflated at once
     return files
 
 
-def _from_zip(path: Path) -> Files:
+def from_zip(path: Path, skip: Callable[[str], bool] = is_local) -> Files:
+    """Read a zip's files, without those to `skip` and without a folder around them all. Raises Refused."""
     if path.stat().st_size > MAX_BYTES:
-        raise _refused(f"{path.name} is larger than {MAX_BYTES // 10**6} MB")
+        raise Refused(f"{path.name} is larger than {MAX_BYTES // 10**6} MB")
     try:
-        with zipfile.ZipFile(path) as archive:
-            files = _unzipped(archive)
+        with zipfile.ZipFile(path, metadata_encoding="utf-8") as archive:  # macOS does not declare its encoding
+            files = _unzipped(archive, skip)
     except CourseError:
         raise
     except Exception:  # a damaged zip file raises a dozen kinds
-        raise _refused(f"{path.name} is damaged, encrypted or not a zip file") from None
+        raise Refused("the file is damaged, encrypted or not a zip file") from None
     while len({name.split("/")[0] for name in files}) == 1 and all("/" in name for name in files):
         if any(map(is_notebook, files)):
             break
@@ -90,14 +100,14 @@ def _from_folder(folder: Path) -> Files:
     _check_listing([(name, (folder / name).stat().st_size) for name in names])
     for name in names:
         if (folder / name).is_symlink():
-            raise _refused(f"{name} is a link")
+            raise Refused(f"{name} is a link")
     return {name: (folder / name).read_bytes() for name in names}
 
 
 def _from_commit(repository: Path, commit: str) -> Files:
     with tempfile.TemporaryDirectory(prefix="dslab-") as scratch:
         git(repository, "archive", "-1", f"--output={Path(scratch, 'course.zip')}", commit)
-        return _from_zip(Path(scratch, "course.zip"))
+        return from_zip(Path(scratch, "course.zip"))
 
 
 def _course(files: Files, history: Given, commit: str | None = None) -> Course:
@@ -105,10 +115,10 @@ def _course(files: Files, history: Given, commit: str | None = None) -> Course:
     for name in filter(is_notebook, files):
         notebook = parse(files[name])
         if notebook is None or key(notebook, "kind") == "instructor":
-            raise _refused(f"the new {name} is not a student notebook")
+            raise Refused(f"the new {name} is not a student notebook")
         kinds.add(key(notebook, "kind"))
     if "student" not in kinds:
-        raise _refused("the source has no `notebooks` folder containing the course notebooks")
+        raise Refused("the source has no `notebooks` folder containing the course notebooks")
     return Course(files, given_in(files) | from_json(files.get(RELEASED)) | history, commit)
 
 
@@ -116,7 +126,7 @@ def fetch(source: str) -> Course:
     """The course in a folder or zip file, or at a Git address."""
     path = Path(source)
     if path.is_file():
-        return _course(_from_zip(path), set())
+        return _course(from_zip(path), set())
     if path.is_dir() and not ((path / "HEAD").is_file() and (path / "objects").is_dir()):
         return _course(_from_folder(path), given_until(path, ask(path, "rev-parse", "--verify", "HEAD")))
     if not path.is_dir() and not _ADDRESS.match(source):

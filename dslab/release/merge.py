@@ -51,14 +51,15 @@ class Merge:
         given: that, and all else that the course is known to have given out.
         missed: corrections that a merge has dropped. An answer's metadata may name the corrected stub all the same.
         files: all files of the newer course, which may include its package.
+        in_use: the student has worked in the new notebooks too. That work stays, and other versions go below it.
 
     Attributes:
         notes: sentences for the student, by the path of the notebook that they are about.
     """
 
     def __init__(self, new: dict[str, Notebook], received: Given, given: Given, missed: Given | None = None,
-                 files: Files | None = None) -> None:
-        self.package = Package(files or {})
+                 files: Files | None = None, in_use: bool = False) -> None:
+        self.package, self.in_use = Package(files or {}), in_use
         self.new, self.received, self.given, self.missed = new, received, given, missed or set()
         self.names = {name for name, _ in given}
         self.ids_by_text: dict[str, list[str]] = defaultdict(list)
@@ -255,7 +256,8 @@ class Merge:
         for work in sorted(self.instead[place], key=lambda work: work.origin != path):
             versions.setdefault(fingerprint(work.cell), work)
         mine, result = list(versions.values()), [Work(theirs, path, [])]
-        if mine and (exercise or (theirs["id"], fingerprint(theirs)) in self.received):
+        is_taken = self.in_use and (is_answered(theirs) or not has_name(theirs))
+        if mine and not is_taken and (exercise or (theirs["id"], fingerprint(theirs)) in self.received):
             work = mine.pop(0)
             cell = work.cell | {"id": theirs["id"], "metadata": work.cell["metadata"] | theirs["metadata"]}
             result = [Work(cell, work.origin, work.context)]
@@ -269,11 +271,14 @@ class Merge:
                 text = "# This exercise now starts with this code:\n" + theirs["source"].partition("\n")[2]
                 result.append(Work(new_cell("raw", text), path, []))
         for work in mine:
-            if exercise:
+            if is_taken:
+                self.notes[path].append(f"{_called(theirs)} stays as it was, and the download's version is below it")
+            elif exercise:
                 self.notes[path].append(f"{work.origin} had another answer to {exercise}; it is below this one")
             else:
                 self.notes[path].append(f"the cell {theirs['id']} was updated; your version is below it")
-            if key(theirs, "role") in ("answer", "check", "setup"):  # if it ran, it would undo the cell above
+            is_own_code = is_taken and theirs["cell_type"] == "code"
+            if is_own_code or key(theirs, "role") in ("answer", "check", "setup"):  # it would undo the cell above
                 text = "# Your other version of the cell above; it is not run:\n" + work.cell["source"]
                 result.append(Work(new_cell("raw", text), path, []))
             else:

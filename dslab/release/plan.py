@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import json
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
 from dslab.common.first_answers import IN_NOTEBOOK, Records, merged, records_in, stored
-from dslab.release.cells import Cell, Notebook, id_from, key, parse, to_bytes
+from dslab.release.answer_helpers import clashing_helpers
+from dslab.release.cells import Cell, Notebook, has_name, id_from, is_answered, key, parse, to_bytes
 from dslab.release.files import (
     BACKUPS,
     COURSE_FILE,
@@ -20,7 +23,7 @@ from dslab.release.files import (
     omitted_in,
     read,
 )
-from dslab.release.given import Given, State, file_hash
+from dslab.release.given import Given, State, file_hash, given_in
 from dslab.release.merge import Merge
 
 _PROGRAMS = ("dslab/", "tests/", SOURCES)  # here a file that the course has dropped would still be run
@@ -126,6 +129,58 @@ def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given:
         is_new = name in plan.changes or state.unfinished  # a killed update may have written it without signing it
         if is_new and all(_shows_only_text(cell) or cell in notebook["cells"] for cell in cells):
             plan.trusted[name] = data
+
+
+def plan_return(folder: Path, files: Files, received: Given) -> Plan:
+    """Plan to add files from another copy of the course, which has `received` these, to a folder of notebooks."""
+    places = [name for name in names_below(folder) if name.endswith(".ipynb")]
+    saved = {f"notebooks/{name}": (folder / name).read_bytes() for name in places}
+    here = {name: notebook for name in saved if (notebook := parse(saved[name])) and _was_given_out(name, notebook)}
+    brought = {name: notebook for name in files if is_notebook(name) and (notebook := parse(files[name]))}
+    merge = Merge(here, received, received | given_in({name: saved[name] for name in here}), in_use=True)
+    plan = Plan()
+    for name, data in files.items():
+        is_ours = name in brought and _was_given_out(name, brought[name])
+        if not (is_ours and merge.take(name, brought[name])):
+            _plan_own_file(plan, folder, name, data, received)
+    for name in sorted({*merge.parked, *(path for path, _ in merge.instead | merge.below)}):
+        notebook = here[name]
+        ids = {cell["id"] for cell in notebook["cells"]}
+        own = [cell for cell in notebook["cells"] if not has_name(cell) or is_answered(cell)]
+        # An earlier return may have added the same cells.
+        cells = [cell for cell in merge.cells(name) if cell["id"] in ids or cell["source"].strip() not in _texts(own)]
+        added = [cell for cell in cells if cell not in notebook["cells"]]
+        forms = (_first_answers(notebook, list(brought.values()), cells), records_in(brought.get(name)))
+        first = merged(map(stored, forms))
+        if sorted(_texts(cells)) == sorted(_texts(notebook["cells"])) and first == records_in(notebook):
+            continue
+        plan.changes[name] = (saved[name], _merged(notebook, notebook, cells, first))
+        clashes = [f"two of your cells now define {helper}, so delete one" for helper in clashing_helpers(own, added)]
+        plan.notes[name] = ["merged", *merge.notes[name], *clashes]
+    return plan
+
+
+def _plan_own_file(plan: Plan, folder: Path, name: str, data: bytes, received: Given) -> None:
+    """Plan to write a file that cannot be merged. If the student has another version here, it goes beside that."""
+    path = folder / name.removeprefix("notebooks/")
+    if not path.resolve().is_relative_to(folder.resolve()):
+        raise CourseError(f"Nothing was changed, because a link leads {name} out of the course. Remove that link")
+    old = read(path)
+    if old is None or (old != data and (name, file_hash(old)) in received):
+        plan.changes[name] = (old, data)
+        plan.notes[name] = ["added" if old is None else "your version has replaced the course's"]
+    elif work_in(old) != work_in(data):
+        other = path.with_stem(f"{path.stem}-from-download-{file_hash(data)[:6]}")
+        if not other.exists():
+            plan.changes[str(PurePosixPath(name).with_name(other.name))] = (None, data)
+            plan.notes[name] = [f"stays as it was, and the download's version is beside it as {other.name}"]
+
+
+def work_in(data: bytes) -> object:
+    """Return what counts when two files are compared. JupyterLite lays out notebooks and other JSON in its own way."""
+    with suppress(ValueError, RecursionError):
+        return _texts(notebook["cells"]) if (notebook := parse(data)) else json.loads(data)
+    return data
 
 
 def _texts(cells: list[Cell]) -> list[str]:

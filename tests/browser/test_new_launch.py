@@ -75,7 +75,7 @@ def answer_and_download(page, home, is_binder):
         expect(line).to_be_visible()
         page.evaluate("() => { jupyterapp.commands.execute('docmanager:save').catch(() => {}); }")
         with page.expect_download() as download:
-            page.locator(".jp-Dialog .dslab-site button").click()
+            page.get_by_role("dialog").get_by_role("button", name="Download this notebook").click()
         download.value.save_as(home.parent / download.value.suggested_filename)
     return home.parent / FIRST
 

@@ -15,6 +15,7 @@ from dslab.grading.reading import hand_in_file
 from dslab.grading.reading.hand_in_file import HandInError
 
 MAX_ENTRIES = ZIP_FILES
+NOT_A_HAND_IN = "NOT-A-HAND-IN.json"  # marks the zip of "Download all my work"
 _PLAIN = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)  # the others may ask for any amount of memory
 _ENCRYPTED = 0x1
 

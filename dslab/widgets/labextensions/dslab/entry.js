@@ -4,7 +4,7 @@
 {
   const FEATURES = ["announce", "fresh", "check_button", "saved", "cards", "steps", "reveal", "terms", "speech",
     "parts/index", "course/index", "hand_in/index", "restore", "editing", "lost_runs", "narrow", "saving", "first_answers",
-    "model_answer", "kept_answer", "help/index", "new_protocol"];
+    "model_answer", "kept_answer", "help/index", "new_protocol", "all_work"];
   // The site that `publishing/lab/` writes says so in its settings, and has more. Binder's image and `dslab lab` say so too.
   const { dslabSite: site, dslabBinder: isOnBinder, dslabSavesOften: savesOften } =
     JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}");

@@ -1,4 +1,4 @@
-// The line above a notebook that says where the work is kept, and has the button that downloads it.
+// The line above a notebook that says where the work is kept, and has the buttons that take it along.
 import { element } from "./cells.js";
 
 export const STYLE = `
@@ -28,13 +28,16 @@ async function download({ context }) {
 }
 
 /**
- * Return a line that ends with the button for this notebook.
- * @type {(panel: any, ...children: Node[]) => HTMLElement}
+ * Return a line that ends with the button for this notebook, and with those for the commands of all_work.js.
+ * @type {(app: any, panel: any, ...children: Node[]) => HTMLElement}
  */
-export const createLine = (panel, ...children) =>
+export const createLine = ({ commands }, panel, ...children) =>
   element(
     "div",
     { className: "dslab-site" },
     ...children,
     element("button", { type: "button", onclick: () => download(panel) }, "Download this notebook"),
+    ...["dslab:download-work", "dslab:bring-back-work"].map((id) =>
+      element("button", { className: "dslab-all", onclick: () => commands.execute(id) }, commands.label(id)),
+    ),
   );

@@ -13,6 +13,7 @@ const STYLE = `
   .dslab-site.dslab-site { min-height: 60px; font-size: 12px; line-height: 1.2; }
   .dslab-site.dslab-site p { white-space: normal; }
   .dslab-site.dslab-site button { max-width: 90px; }
+  .dslab-site .dslab-all { display: none; } /* the File menu has these too */
 }`;
 
 /** @type {import("./cells.js").Feature} */

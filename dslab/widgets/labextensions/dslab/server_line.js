@@ -5,12 +5,12 @@ import { STYLE, createLine } from "./line.js";
 const ASK_EVERY_MS = 10_000,
   PATIENCE_MS = 15_000;
 const SAYS = {
-  binder: "Binder deletes your files after several minutes of inactivity. Download your work before a break.",
+  binder: "Binder deletes your files after a few idle minutes. Download before a break.",
   unreachable: "The server is not responding, so your work is not being saved.",
 };
 const DIALOG_STYLE = `
 .jp-Dialog .dslab-site { flex: none; margin-top: 12px; padding-block: 6px; }
-.jp-Dialog .dslab-site[hidden] { display: none; }
+.jp-Dialog .dslab-site[hidden], .jp-Dialog .dslab-all { display: none; }
 .jp-Dialog .dslab-site p { white-space: normal; }`;
 
 /** @type {import("./cells.js").Feature} */
@@ -32,7 +32,7 @@ export async function activate({ app, load, panels, onNotebook, addStyle, isOnBi
    */
   const follow = (panel, owner, show) => {
     const words = element("p", { role: "status" }),
-      node = createLine(panel, words);
+      node = createLine(app, panel, words);
     const redraw = () => {
       node.dataset.state = state;
       words.textContent = words.title = SAYS[state] ?? "";

@@ -7,11 +7,12 @@ import { isOutdated, update } from "./update.js";
 const SAYS = {
   starting: "Python is starting in your browser. Meanwhile, you can read on.",
   failed: "Python could not start. Check your connection and reload the page.",
-  ready: "Your work is saved only in this browser. Download the notebook to keep a copy.",
+  ready: "Your work is saved only in this browser. Download it to keep a copy.",
   outdated: "A newer version of this notebook is available. The update applies to all your notebooks.",
 };
 const PROGRESS_STYLE = `
 .dslab-site:not([data-state="starting"]) progress, .dslab-site:not([data-state="outdated"]) .dslab-update { display: none; }
+.dslab-site:is([data-state="refused"], [data-state="failed"]) .dslab-all { display: none; }
 .dslab-site progress { flex: none; width: 64px; }`;
 
 /** @type {import("../cells.js").Feature} */
@@ -23,7 +24,7 @@ export async function activate(lab) {
   lab.NotebookActions.executed.connect(keep);
   lab.onNotebook((panel) => {
     const words = element("p", { role: "status" });
-    const node = createLine(panel, element("progress", { ariaHidden: "true" }), words,
+    const node = createLine(lab.app, panel, element("progress", { ariaHidden: "true" }), words,
       element("button", { type: "button", className: "dslab-update", onclick: () => update(lab, panel) }, "Update and keep my answers"));
     let state;
     const say = (now, text = SAYS[now]) => {
