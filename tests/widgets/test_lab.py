@@ -11,10 +11,10 @@ from unittest.mock import ANY
 import pytest
 from ipywidgets import Widget
 
-from dslab import DslabError, Lab, Node, System, Trace, message, simulate
+from dslab import DslabError, Lab, Node, System, Trace, explore, linearizable, message, show_counterexample, simulate
 from dslab.check.consistency.history import Operation
 from dslab.check.invariants import check_trace
-from dslab.protocols import raft
+from dslab.protocols import local_reads, paxos, raft, total_order
 from dslab.sim.schedule import VERBS
 from dslab.widgets import Prediction
 from dslab.widgets.history import HistoryChart
@@ -572,7 +572,33 @@ def test_the_saved_picture_and_its_text_show_nothing_that_happens_after_the_open
     drawn = [data["image/svg+xml"].partition("</title>")[2] for data in (opening, whole)]
     for later in ("crash", "Violated"):
         assert [later in shapes for shapes in drawn] == [False, True]
-    assert "crash" not in opening["text/plain"] and "crash" in whole["text/plain"]
+        assert [later in data["text/plain"] for data in (opening, whole)] == [False, True]
+
+
+def test_the_saved_picture_of_a_counterexample_shows_the_failure_that_it_opens_before() -> None:
+    requests = [{"command": "x=1", "to": "n1", "client": "c1"}, {"command": "x", "to": "n2", "client": "c2"}]
+    lab = show_counterexample(explore(local_reads.cluster(2), requests=requests, always=[linearizable()]))
+    data, _ = lab._repr_mimebundle_(exclude=["image/png"])
+    assert data["image/svg+xml"] == lab.export_svg()
+    assert data["text/plain"].endswith("c2 receives an empty result after 20 ms.")
+
+
+def test_the_saved_picture_shows_the_servers_instead_of_empty_lanes() -> None:
+    def picture(name: str, start: int) -> str:
+        lab = Lab(raft.cluster(3, clients=0), seed=7, until=300, start=start, picture=name)
+        return lab._repr_mimebundle_(exclude=["image/png"])[0]["image/svg+xml"]
+
+    assert picture("Lanes", 0) == picture("Cluster", 0)
+    assert picture("Lanes", 250) != picture("Cluster", 250)
+
+
+def test_the_saved_text_tells_each_event_once_and_ends_with_the_latest() -> None:
+    def words(lab: Lab) -> str:
+        return lab._repr_mimebundle_(exclude=["image/png"])[0]["text/plain"]
+
+    proposal = Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], start=15, until=100)
+    assert words(proposal).count("Four servers start") == 1
+    assert words(Lab(total_order.cluster(), until=100, start=14)).endswith("n2 broadcasts “×2” with timestamp 1.")
 
 
 def test_the_saved_picture_of_a_run_that_stopped_early_says_so() -> None:

@@ -65,28 +65,27 @@ def storyboard(
         violations: each with its event. A disagreement about one index is drawn as lanes, whatever the picture.
         is_observed: the run has neither a seed nor a schedule.
         only: the event at which a lab opens. Its frame takes the place of the key frames, and lanes end there. Of
-            what happens later, the paragraph gives only the verdict and the note.
+            what happens later, the picture and the paragraph give only the note.
         quorums: how many servers each node waits for, where that is known.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
     """
     verdict = broken_words(broken)
-    stop_note = note if only is not None and not asking else ""  # explains a lab that lacks what its task describes
-    note = f"{verdict} {note}".strip()
     if run := interleaving(reading):
-        return _of_threads(run, title, also, note, asking, verdict)
+        return _of_threads(run, title, also, f"{verdict} {note}".strip(), asking, verdict)
+    stop_note = note if only is not None and not asking else ""  # explains a lab that lacks what its task describes
     declared = wording(reading.trace, system)
     declared.quorums = quorums or {}
     facts, says = facts or survey(reading), says or narrate_with_story(reading, declared)[0]
     frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
     if only is not None:
-        frames = [event for event in frames if event <= only]
+        frames = _until_opening(frames, says, only)
         violations, verdict = (), ""  # they would give the end away
     *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
     captions = _captions(reading, facts, says, frames, scenes, declared, asking)
     ending = "" if asking or only is not None else _ending(last, facts, declared)
-    paragraph = _paragraph(reading, declared, is_observed, frames, captions, ending, note)
+    paragraph = _paragraph(reading, declared, is_observed, frames, captions, ending, verdict, note)
     heading = text(PAD + 4, 30, title or f"{reading.trace.system}, seed {reading.trace.seed}", 15, INK, 650)
     heading += describe([f"Title: {title}" if title else ""])  # only this names the rule that a proof switches off
     if lanes := _lanes(reading, declared, picture, () if asking else violations, beside, only):
@@ -102,6 +101,13 @@ def storyboard(
     shapes, width, bottom = _key_frames(reading, frames, scenes, captions, declared, beside, asking)
     line, height = line_map(reading, facts, frames, bottom, width)
     return Storyboard(_judged_sheet(width, height, paragraph, heading + shapes + line, verdict), paragraph)
+
+
+def _until_opening(frames: list[int], says: dict[int, Said], opening: int) -> list[int]:
+    """Returns the key frames up to a lab's opening, together with the last event that is narrated by then."""
+    narrated = [event for event in says if event <= opening]
+    earlier = [event for event in frames if event <= opening]
+    return sorted({*earlier, *narrated[-1:]})
 
 
 def _of_threads(run: Interleaving, title: str | None, also: Sequence[int], note: str, asking: bool,
@@ -127,6 +133,9 @@ def _lanes(reading: Reading, declared: Wording, picture: str | None, violations:
         return None
     last, first_violation = in_order[0] if in_order else (only, None)
     layout = lay_out(reading, declared, last, beside)
+    is_empty = not layout.flights.items and all(mark["kind"] == "time" for mark in layout.marks)
+    if only is not None and is_empty:  # a frame shows at least each server's state
+        return None
     return draw(trace, declared, layout, first_violation, LANES_WINDOW, LANES_WIDTH) if layout.stop is None else None
 
 
@@ -242,8 +251,11 @@ def _paragraph(reading: Reading, declared: Wording, is_observed: bool, frames: l
     if not is_observed:
         run = f"seed {trace.seed}, {run}, {_count(len(trace.schedule), 'action')}"
     sentences = [f"{what}, {run}."]
-    sentences += [f"{reading.events[event].time_us / 1e6:.3f} s: {plain_text(headline)}."
-                  for event, (headline, _) in zip(frames, captions, strict=True)]
+    previous = None
+    for event, caption in zip(frames, captions, strict=True):
+        if caption != previous:  # a frame without narration borrows an earlier caption, which happened only once
+            sentences.append(f"{reading.events[event].time_us / 1e6:.3f} s: {plain_text(caption[0])}.")
+        previous = caption
     return " ".join([*sentences, *filter(None, more)])
 
 
