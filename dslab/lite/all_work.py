@@ -19,7 +19,6 @@ from IPython.display import JSON
 
 from dslab.common.contents import contents_in, course_folder
 from dslab.common.first_answers import records_in
-from dslab.common.limits import MB
 from dslab.common.notebook_host import current_host, kernel_folder
 from dslab.release.cells import fingerprint, parse
 from dslab.release.fetch import MAX_NOTEBOOK, Refused, from_zip, is_unsafe
@@ -51,7 +50,7 @@ def download(folder: Path, unsaved: Files) -> tuple[bytes, list[str]]:
     given |= State.of(course).received
     for name in sorted(names, key=lambda name: (not name.endswith(".ipynb"), sizes[name])):
         path = f"notebooks/{name}"
-        room = min(MAX_NOTEBOOK, LIMIT_MB * MB - sum(map(len, files.values())))
+        room = min(MAX_NOTEBOOK, LIMIT_MB * 10**6 - sum(map(len, files.values())))
         if sizes[name] > room or is_unsafe(path):
             lines.append(f"{name} was left out because of its size, name or place, so download it separately.")
         elif not _RESERVED.search(path):

@@ -7,6 +7,7 @@ import stat
 import tempfile
 import zipfile
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
@@ -72,6 +73,8 @@ def _unzipped(archive: zipfile.ZipFile, skip: Callable[[str], bool]) -> Files:
     for entry in entries:
         if stat.S_ISLNK(entry.external_attr >> 16) or entry.compress_type not in _BOUNDED:
             raise Refused(f"{entry.filename} is a link or uses an unsupported compression method")
+        with suppress(UnicodeError):  # macOS writes UTF-8 without saying so
+            entry.filename = entry.filename.encode("cp437").decode()
         with archive.open(entry) as file:
             files[entry.filename] = file.read(entry.file_size + 1)  # without a size, all is inflated at once
     return files
@@ -82,7 +85,7 @@ def from_zip(path: Path, skip: Callable[[str], bool] = is_local) -> Files:
     if path.stat().st_size > MAX_BYTES:
         raise Refused(f"{path.name} is larger than {MAX_BYTES // 10**6} MB")
     try:
-        with zipfile.ZipFile(path, metadata_encoding="utf-8") as archive:  # macOS does not declare its encoding
+        with zipfile.ZipFile(path) as archive:
             files = _unzipped(archive, skip)
     except CourseError:
         raise

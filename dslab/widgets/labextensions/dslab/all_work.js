@@ -3,7 +3,6 @@ import { askKernel } from "./ask.js";
 import { element } from "./cells.js";
 
 const LIMIT_MB = 50;
-const ZIP = "my-work-not-a-hand-in.zip";
 const NO_SERVER = "The server is not responding, or cannot write files. “Download this notebook” still works";
 
 const failWith = (/** @type {string} */ message) => () => Promise.reject(new Error(message));
@@ -55,8 +54,8 @@ async function download(app, panel) {
   const texts = Object.fromEntries(unsaved.map(({ path, model }) => [path, model.toString()]));
   const { zip, lines } = await askWith(app, panel, "download", new Blob([JSON.stringify(texts)]));
   const blob = new Blob([Uint8Array.from(atob(zip), (letter) => letter.charCodeAt(0))], { type: "application/zip" });
-  element("a", { href: URL.createObjectURL(blob), download: ZIP }).click();
-  return [`Your browser is saving ${ZIP}.`, ...lines];
+  element("a", { href: URL.createObjectURL(blob), download: "my-work-not-a-hand-in.zip" }).click();
+  return ["Your browser is saving the zip, which is not a hand-in.", ...lines];
 }
 
 /** @type {(lab: import("./cells.js").Lab, panel: any, title: string) => void} */

@@ -11,7 +11,7 @@ const SAYS = {
   outdated: "A newer version of this notebook is available. The update applies to all your notebooks.",
 };
 const PROGRESS_STYLE = `
-.dslab-site:not([data-state="starting"]) progress, .dslab-site:not([data-state="outdated"]) .dslab-update { display: none; }
+.dslab-site:not([data-state="starting"]) progress, .dslab-site:not([data-state="outdated"]) .dslab-update,
 .dslab-site:is([data-state="refused"], [data-state="failed"]) .dslab-all { display: none; }
 .dslab-site progress { flex: none; width: 64px; }`;
 
