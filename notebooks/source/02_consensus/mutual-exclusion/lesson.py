@@ -146,7 +146,7 @@ Lab(mutual_exclusion.steps.deferring(should_defer), until=700, title="Your lock"
 # `"BA"`?
 
 # %% name="mutex-two-locks" tags=["play"] done=["violated()"] targets=["*Play*"]
-Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), until=250, tab="Waiting",
+Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), start=15, until=250, tab="Waiting",
     title="Two locks")
 
 # %% [markdown] name="mutex-explain-deadlock" tags=["explain"]

@@ -38,7 +38,8 @@ from dslab.protocols import total_order
 # Below, the link from n1 to n2 is slow. Press play and watch how long n2 holds back its own update.
 
 # %% name="total-play" tags=["play"] done=["end"] fold=true targets=["*Play*"]
-Lab(total_order.cluster(), schedule=total_order.cases.SLOW.schedule, until=100, title="Two updates, one order")
+Lab(total_order.cluster(), schedule=total_order.cases.SLOW.schedule, start=14, until=100,
+    title="Two updates, one order")
 
 # %% [markdown] name="total-predict-task" tags=["predict"]
 # ### A server crashes
