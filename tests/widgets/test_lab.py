@@ -14,7 +14,7 @@ from ipywidgets import Widget
 from dslab import DslabError, Lab, Node, System, Trace, explore, linearizable, message, show_counterexample, simulate
 from dslab.check.consistency.history import Operation
 from dslab.check.invariants import check_trace
-from dslab.protocols import local_reads, paxos, raft, total_order
+from dslab.protocols import chord, local_reads, paxos, raft, total_order
 from dslab.sim.schedule import VERBS
 from dslab.widgets import Prediction
 from dslab.widgets.history import HistoryChart
@@ -678,3 +678,9 @@ def test_a_widget_is_whole_when_it_opens(monkeypatch: pytest.MonkeyPatch) -> Non
     assert [states[0]["branches/A"][1], states[0]["chunks/A"][1]] == [lab.branches[0], lab.chunks["A"]]
     assert len(states[0]["_common"]) == 4
     assert states[1]["chart"] == chart.chart and "table" in chart.chart
+
+
+def test_a_saved_text_counts_only_the_servers_that_are_there_at_first():
+    data, _ = Lab(chord.dht.ring(), seed=1, until=100)._repr_mimebundle_()
+    text = data["text/plain"]
+    assert "7 servers and 1 client" in text and "Seven servers start" in text

@@ -244,8 +244,10 @@ def _paragraph(reading: Reading, declared: Wording, is_observed: bool, frames: l
                *more: str) -> str:
     trace = reading.trace
     kind = "computer" if "chat" in trace.shown_as[trace.servers[0]] else "server"
-    servers = len(declared.serving(reading.servers))
-    counts = {kind: servers, "client": len(trace.clients), "other node": len(reading.servers) - servers}
+    absent = {event.node for event in reading.events if event.kind == "absent"}
+    present = [node for node in reading.servers if node not in absent]
+    servers = len(declared.serving(present))
+    counts = {kind: servers, "client": len(trace.clients), "other node": len(present) - servers}
     what = f"{trace.system}, {listed([_count(number, noun) for noun, number in counts.items() if number])}"
     run = f"{trace.until_us / 1e6:g} s"
     if not is_observed:
