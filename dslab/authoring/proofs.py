@@ -19,6 +19,7 @@ from dslab.authoring import borrowed
 from dslab.authoring.cells import Source, SourceCell, short_name
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.questions import problem_flaws
+from dslab.check.exercises.modules import find_modules
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
@@ -46,6 +47,8 @@ _CALL = re.compile(r"[\w.]+\(\)")
 _PLAIN_CALL = re.compile(r"[\w.]+\([\w.,()]*\)")  # such as `self.broadcast(Vector(self.distance))`
 _SECRET_TAGS = {"solution", "mutant", "hidden"}
 _SECRET = 20  # characters without white space
+_REMEDY = "Students can read it there, so remove that copy or write one of the two lines differently."
+_REPAIR_REMEDY = " If the copy is in a faulty class that students repair, derive your answer's class from that class."
 
 _WITH_SERVICE = 2  # mutants that are judged of an exercise whose checks start a real service
 
@@ -55,6 +58,13 @@ class _Run(NamedTuple):
     exercises: list[str]  # whose checks run
     part: Assignment | None = None  # in place of the whole assignment
     mutant: bool = False  # which may be written as the shipped solution with one change
+
+
+class _Repair(NamedTuple):
+    cell: SourceCell
+    bases: list[str]
+    methods: list[str]  # the inherited ones, whose lines the answer may share
+    unrepaired: str  # the answer, with a class that adds nothing to its bases
 
 
 def _said(outcome: Outcome) -> str:
@@ -98,28 +108,55 @@ def leaks(source: Source, student: NotebookNode, beside: Beside = NOTHING) -> li
     places = {"the handout": _text_of(student)}
     places |= {f'the key "{key.name}", which students get': key.text for _, key in source.checked}
     places |= {f'the file "{name}"': data.decode("utf-8", "replace") for name, data in beside.files[: beside.given]}
-    return [leak for place, text in places.items() for leak in _leaks_in(source, place, text)]
+    repairs = _repairs(source, beside)
+    return [leak for place, text in places.items() for leak in _leaks_in(source, place, text, repairs)]
 
 
-def _faulty_methods(module: str) -> str:
-    """Returns the source of the methods of the class that a module calls `Faulty`, except overridden ones."""
-    waiting = re.findall(r"(?m)^Faulty = (\w+)", module)
+def _classes_in(code: str) -> list[ast.ClassDef]:
     try:
-        statements = ast.parse(module).body if waiting else []
-    except SyntaxError:  # not a module
-        return ""
-    classes = {node.name: node for node in statements if isinstance(node, ast.ClassDef)}
-    methods: dict[str, ast.FunctionDef] = {}
+        return [node for node in ast.parse(code).body if isinstance(node, ast.ClassDef)]
+    except (SyntaxError, ValueError):  # a program in another language, or a cell with a magic command
+        return []
+
+
+def _inherited_methods(bases: list[str], given: list[str]) -> list[str]:
+    """Return the squeezed source of each method that these classes of the given code pass on to a subclass."""
+    classes = {node.name: (node, code) for code in given for node in _classes_in(code)}
+    aliases = {alias[2]: alias[1] for code in given for alias in re.finditer(r"(\w+) as (\w+)", code)}
+    aliases |= {alias[1]: alias[2] for code in given for alias in re.finditer(r"(?m)^(\w+) = ([\w.]+)", code)}
+    waiting = list(bases)
+    methods: dict[str, str] = {}
     while waiting:
-        if cls := classes.pop(waiting.pop(0), None):
-            methods = {node.name: node for node in cls.body if isinstance(node, ast.FunctionDef)} | methods
-            waiting += map(ast.unparse, cls.bases)
-    lines = module.split("\n")
-    return "\n".join(line for node in methods.values() for line in lines[node.lineno - 1 : node.end_lineno])
+        name = waiting.pop(0).rpartition(".")[2]
+        if name in classes:
+            node, code = classes.pop(name)
+            own = [member for member in node.body if isinstance(member, ast.FunctionDef)]
+            methods = {method.name: ast.get_source_segment(code, method) or "" for method in own} | methods
+            waiting += map(ast.unparse, node.bases)
+        elif name in aliases:
+            waiting.insert(0, aliases.pop(name))
+    return [_squeezed(method) for method in methods.values()]
 
 
-def _leaks_in(source: Source, place: str, text: str) -> list[str]:
-    shown, faulty = _squeezed(text), _squeezed(_faulty_methods(text))
+def _repairs(source: Source, beside: Beside) -> list[_Repair]:
+    """Find the classes of the model answers that inherit methods from their part's set-up or modules."""
+    repairs = []
+    for cell in source.tagged("exercise"):
+        part = next(part for part in source.parts if cell in part)
+        set_up = [other.text for other in part if other.kind == "code" and not other.tags]
+        modules = find_modules([*set_up, cell.text], dict(beside.files[: beside.given]).get)
+        given = [*modules.files.values(), *set_up]
+        lines, solution = cell.text.split("\n"), set(filter(str.strip, regions.solution_lines(cell.text)))
+        for node in _classes_in(cell.text):
+            bases = [ast.unparse(base) for base in node.bases]
+            if solution & set(lines[node.lineno : node.end_lineno]) and (methods := _inherited_methods(bases, given)):
+                emptied = [*lines[: node.lineno - 1], f"class {node.name}({', '.join(bases)}): pass"]
+                repairs.append(_Repair(cell, bases, methods, "\n".join(emptied + lines[node.end_lineno :])))
+    return repairs
+
+
+def _leaks_in(source: Source, place: str, text: str, repairs: list[_Repair]) -> list[str]:
+    shown = _squeezed(text)
     # A line that the author also wrote in the open (an import, a signature) is no secret of a hidden cell.
     public = [cell for cell in source.cells if not _SECRET_TAGS & set(cell.tags)]
     open_text = _squeezed("\n".join(regions.stub_of(cell.text) for cell in public))
@@ -128,19 +165,21 @@ def _leaks_in(source: Source, place: str, text: str) -> list[str]:
         secret = _SECRET_TAGS & set(cell.tags)
         if secret and cell.name in shown:
             found.append(f'the name of the cell "{cell.name}" is in {place}')
+        faulty = {method for repair in repairs if repair.cell.exercise == cell.exercise for method in repair.methods}
         for number, line in enumerate(cell.text.split("\n"), start=1):
             bare = _squeezed(line)
             is_solution = cell.is_code("exercise") and line in regions.solution_lines(cell.text)
             if len(bare) < _SECRET or _CALL.fullmatch(bare) or not (secret or is_solution) or bare not in shown:
                 continue
             # A repair keeps lines of the faulty class. A copy anywhere else may belong to a right class.
-            is_kept = bare in faulty and (line.split()[0] == "def" or shown.count(bare) == faulty.count(bare))
-            if is_kept and "(Faulty):" in cell.text:
+            kept = sum(method.count(bare) for method in faulty if method in shown)
+            if kept and (line.split()[0] == "def" or shown.count(bare) == kept):
                 continue
             if _PLAIN_CALL.fullmatch(bare) and _may_share_calls(cell, shown):
                 continue
             if bare not in (_squeezed(regions.stub_of(cell.text)) if is_solution else open_text):
-                found.append(f'line {cell.line + number} of "{cell.name}" is in {place}: {line.strip()}')
+                remedy = _REMEDY + _REPAIR_REMEDY if is_solution else _REMEDY
+                found.append(f'line {cell.line + number} of "{cell.name}" is in {place}: `{line.strip()}`. {remedy}')
     return found
 
 
@@ -193,6 +232,14 @@ def _mutant_problem(source: Source, mutant: SourceCell, outcomes: dict[str, Outc
         place = error_place(source, check.name, outcome.traceback)
         return f'{words}, but fails at "{check.name}": {_said(outcome)}{place}'
     return f'the mutant "{mutant.name}" passes every check: it must fail at "{wanted}"'
+
+
+def _base_problem(source: Source, repair: _Repair, outcomes: dict[str, Outcome]) -> str | None:
+    checks = source.tagged("check", repair.cell.exercise) + source.tagged("hidden", repair.cell.exercise)
+    if any(outcomes[check.name].what != "passed" for check in checks):
+        return None
+    return (f'the base class {", ".join(repair.bases)} of "{repair.cell.name}" passes every check, so students already '
+            "have a solution: remove the solution from that class, or add a check that the class fails")
 
 
 def _run_one(assignment: Assignment, beside: Beside, seconds: float, layers: tuple[str, ...], run: _Run) -> Ran:
@@ -256,6 +303,9 @@ def prove(
     mutants = judged_mutants(source, all_mutants)
     runs = [_Run(reference, exercises), _Run(stubs, exercises)]
     runs += [_Run(reference | {one.exercise: one.text}, [one.exercise], mutant=True) for one in mutants]
+    repairs = [repair for repair in _repairs(source, beside) if repair.cell.exercise in exercises]
+    for repair in repairs:
+        runs.append(_Run(reference | {repair.cell.exercise: repair.unrepaired}, [repair.cell.exercise], mutant=True))
     calling = [_Run(answers, tried, part) for part, answers, tried in borrowed.trials(assignment, exercises)]
     try:
         done = _run_all(assignment, [*runs, *calling], beside, workers, timeout)
@@ -277,5 +327,6 @@ def prove(
     for check in assignment.checks:
         if check.exercise not in left_out and not check.by_hand and blank[check.id].what == "passed":
             problems.append(f'the check "{check.id}" passes with the untouched stub')
-    found = [_mutant_problem(source, one, outcomes) for one, outcomes in zip(mutants, mutated, strict=True)]
+    found = [_mutant_problem(source, one, outcomes) for one, outcomes in zip(mutants, mutated, strict=False)]
+    found += map(partial(_base_problem, source), repairs, mutated[len(mutants) :])
     return problems + [problem for problem in found if problem]

@@ -7,7 +7,9 @@ and tests/authoring/test_build.py proves a source with everything real.
 from __future__ import annotations
 
 import os
+import sys
 from pathlib import Path
+from types import ModuleType
 
 import nbformat
 import pytest
@@ -17,6 +19,7 @@ from dslab.authoring.cells import BuildError
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.proofs import leaks, prove, unkind_checks
 from dslab.authoring.source import parse_source
+from dslab.grading.reading.support_files import Beside
 from dslab.grading.running.outcome import Outcome, Ran
 
 PATH = Path("01_small_sum.py")
@@ -177,6 +180,59 @@ def test_a_plain_call_that_the_given_code_also_makes_is_a_leak_only_as_the_whole
     assert found(call, text.replace("assert add(1001", f"{call}\nassert add(1001"))
     computed = "self.broadcast(Vector(self.distance + 1))"
     assert found(computed, text.replace(rest, f"{computed}\n    {rest}"))
+
+
+GIVEN = """class Adder:
+    def add(self, a, b):
+        both_of_the_numbers = [a, b]
+        return {}(both_of_the_numbers)
+"""
+REPAIR = """class Repaired({}):
+    def add(self, a, b):
+        ### BEGIN SOLUTION
+        both_of_the_numbers = [a, b]
+        return sum(both_of_the_numbers)
+        ### END SOLUTION
+add = Repaired().add
+"""
+
+
+def repair_problems(text, setup, base, **modules):
+    """Prove the source with an answer that derives from `base`."""
+    answer = text[text.index("def add(") : text.index('\n# %% name="sum-add-mutant-minus"')]
+    changed = text.replace(answer, REPAIR.format(base)).replace("import os\n", f"{setup}\n")
+    source = parse_source(PATH, changed)
+    files = tuple((f"{name}.py", code.encode()) for name, code in modules.items())
+    return prove(source, handout(source), beside=Beside(files, len(files)))
+
+
+@pytest.mark.parametrize(("setup", "base"), [
+    ("from adders import Adder", "Adder"),
+    ("from adders import Adder as Given", "Given"),
+    ("from adders import Other", "Other"),
+    ("import adders as dslab_given", "dslab_given.Adder"),
+    (None, "Adder"),
+])
+@pytest.mark.parametrize("combine", ["max", "sum"])
+def test_a_repair_may_share_lines_with_a_base_class_that_fails(text, monkeypatch, setup, base, combine):
+    code = GIVEN.format(combine) + "Other = Adder\n"
+    module = ModuleType("adders")
+    exec(code, vars(module))
+    monkeypatch.setitem(sys.modules, "adders", module)
+    found = repair_problems(text, setup, base, adders=code) if setup else repair_problems(text, code, base)
+    if combine == "max":
+        assert found == []
+    else:
+        (problem,) = found
+        assert f'the base class {base} of "sum-add-exercise" passes every check' in problem
+
+
+def test_a_class_of_the_same_name_in_another_module_is_no_base_class(text):
+    found = repair_problems(text, GIVEN.format("max"), "Adder", others=GIVEN.format("sum"))
+    assert len(found) == 2
+    for problem in found:
+        assert 'is in the file "others.py"' in problem
+        assert "remove that copy" in problem and "derive your answer's class" in problem
 
 
 def test_a_check_that_says_nothing_kind_is_found(text):
