@@ -61,7 +61,7 @@ class _Run(NamedTuple):
 
 
 class _Repair(NamedTuple):
-    cell: SourceCell
+    exercise: str
     bases: list[str]
     methods: list[str]  # the inherited ones, whose lines the answer may share
     unrepaired: str  # the answer, with a class that adds nothing to its bases
@@ -151,7 +151,7 @@ def _repairs(source: Source, beside: Beside) -> list[_Repair]:
             bases = [ast.unparse(base) for base in node.bases]
             if solution & set(lines[node.lineno : node.end_lineno]) and (methods := _inherited_methods(bases, given)):
                 emptied = [*lines[: node.lineno - 1], f"class {node.name}({', '.join(bases)}): pass"]
-                repairs.append(_Repair(cell, bases, methods, "\n".join(emptied + lines[node.end_lineno :])))
+                repairs.append(_Repair(cell.exercise, bases, methods, "\n".join(emptied + lines[node.end_lineno :])))
     return repairs
 
 
@@ -165,7 +165,7 @@ def _leaks_in(source: Source, place: str, text: str, repairs: list[_Repair]) -> 
         secret = _SECRET_TAGS & set(cell.tags)
         if secret and cell.name in shown:
             found.append(f'the name of the cell "{cell.name}" is in {place}')
-        faulty = {method for repair in repairs if repair.cell.exercise == cell.exercise for method in repair.methods}
+        faulty = {method for repair in repairs if repair.exercise == cell.exercise for method in repair.methods}
         for number, line in enumerate(cell.text.split("\n"), start=1):
             bare = _squeezed(line)
             is_solution = cell.is_code("exercise") and line in regions.solution_lines(cell.text)
@@ -234,14 +234,6 @@ def _mutant_problem(source: Source, mutant: SourceCell, outcomes: dict[str, Outc
     return f'the mutant "{mutant.name}" passes every check: it must fail at "{wanted}"'
 
 
-def _base_problem(source: Source, repair: _Repair, outcomes: dict[str, Outcome]) -> str | None:
-    checks = source.tagged("check", repair.cell.exercise) + source.tagged("hidden", repair.cell.exercise)
-    if any(outcomes[check.name].what != "passed" for check in checks):
-        return None
-    return (f'the base class {", ".join(repair.bases)} of "{repair.cell.name}" passes every check, so students already '
-            "have a solution: remove the solution from that class, or add a check that the class fails")
-
-
 def _run_one(assignment: Assignment, beside: Beside, seconds: float, layers: tuple[str, ...], run: _Run) -> Ran:
     worker.place(beside.for_answers(run.answers.values()), layers)
     assignment = replace(run.part or assignment, watched=not run.mutant, trusted=True)
@@ -303,9 +295,8 @@ def prove(
     mutants = judged_mutants(source, all_mutants)
     runs = [_Run(reference, exercises), _Run(stubs, exercises)]
     runs += [_Run(reference | {one.exercise: one.text}, [one.exercise], mutant=True) for one in mutants]
-    repairs = [repair for repair in _repairs(source, beside) if repair.cell.exercise in exercises]
-    for repair in repairs:
-        runs.append(_Run(reference | {repair.cell.exercise: repair.unrepaired}, [repair.cell.exercise], mutant=True))
+    repairs = [repair for repair in _repairs(source, beside) if repair.exercise in exercises]
+    runs += [_Run(reference | {fix.exercise: fix.unrepaired}, [fix.exercise], mutant=True) for fix in repairs]
     calling = [_Run(answers, tried, part) for part, answers, tried in borrowed.trials(assignment, exercises)]
     try:
         done = _run_all(assignment, [*runs, *calling], beside, workers, timeout)
@@ -328,5 +319,8 @@ def prove(
         if check.exercise not in left_out and not check.by_hand and blank[check.id].what == "passed":
             problems.append(f'the check "{check.id}" passes with the untouched stub')
     found = [_mutant_problem(source, one, outcomes) for one, outcomes in zip(mutants, mutated, strict=False)]
-    found += map(partial(_base_problem, source), repairs, mutated[len(mutants) :])
+    for repair, outcomes in zip(repairs, mutated[len(mutants) :], strict=True):
+        if all(outcome.what == "passed" for outcome in outcomes.values()):
+            found.append(f'the base class {", ".join(repair.bases)} passes every check of "{repair.exercise}", so '
+                         "students already have a solution: remove it from that class, or add a check that it fails")
     return problems + [problem for problem in found if problem]

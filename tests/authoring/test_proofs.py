@@ -224,7 +224,7 @@ def test_a_repair_may_share_lines_with_a_base_class_that_fails(text, monkeypatch
         assert found == []
     else:
         (problem,) = found
-        assert f'the base class {base} of "sum-add-exercise" passes every check' in problem
+        assert f'the base class {base} passes every check of "sum-add"' in problem
 
 
 def test_a_class_of_the_same_name_in_another_module_is_no_base_class(text):
