@@ -44,6 +44,20 @@ def trust_notebooks(listed: Path = LIST, course: Path | None = None) -> list[Pat
     return [path for path, _, _ in new]
 
 
+def pass_on_trust(old: bytes, new: bytes) -> bool:
+    """Sign a notebook whose outputs all come from `old`, if that is trusted. Returns whether it was signed."""
+    with contextlib.suppress(Exception):  # the notebook is usable without a signature, whatever prevents one
+        import nbformat
+        from nbformat.sign import NotebookNotary
+
+        notary = NotebookNotary()
+        with notary if hasattr(notary, "__enter__") else contextlib.closing(notary.store):
+            if notary.check_signature(nbformat.reads(old.decode(), as_version=4)):
+                notary.sign(nbformat.reads(new.decode(), as_version=4))
+                return True
+    return False
+
+
 def trust_course_in_use() -> None:
     """Sign the unchanged notebooks of the course around this kernel, because on a hub nobody runs `lab`.
 

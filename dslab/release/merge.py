@@ -55,6 +55,7 @@ class Merge:
 
     Attributes:
         notes: sentences for the student, by the path of the notebook that they are about.
+        doubtful: the notebooks in which the student's edits cannot be told from an unknown version's cells.
     """
 
     def __init__(self, new: dict[str, Notebook], received: Given, given: Given, missed: Given | None = None,
@@ -76,6 +77,7 @@ class Merge:
         self.below: dict[Place, list[Work]] = defaultdict(list)
         self.parked: dict[str, list[Cell]] = defaultdict(list)
         self.notes: dict[str, list[str]] = defaultdict(list)
+        self.doubtful: list[str] = []
 
     def _cell_at(self, place: Place) -> Cell:
         return self.new[place[0]]["cells"][place[1]]
@@ -201,6 +203,7 @@ class Merge:
         outdated = self._of_unknown_version(path, cells)
         if outdated:
             self.notes[path].append("if you changed the course's own cells, those changes are only in the backup")
+            self.doubtful.append(path)
         collected = {work.cell["id"] for works in self.below.values() for work in works} if only_missing else set()
         above = (path if path in self.new else homes[min(homes)][0], -1)
         for part in parts:  # cells at the top of a part move with it, even if its first cell is gone

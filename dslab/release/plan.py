@@ -36,7 +36,7 @@ class Plan:
     Attributes:
         changes: for each path, the content before and after; None stands for no file.
         notes: sentences for the student, by path.
-        trusted: new notebooks in which all pictures and HTML are the course's own.
+        trusted: new notebooks in which all pictures and HTML are the course's own, or after a return, were here before.
     """
 
     changes: dict[str, tuple[bytes | None, bytes | None]] = field(default_factory=dict)
@@ -84,7 +84,7 @@ def _notebooks_in(folder: Path) -> Files:
     return {name: (folder / name).read_bytes() for name in names_below(folder, "notebooks") if is_notebook(name)}
 
 
-def _was_given_out(name: str, notebook: Notebook) -> bool:
+def was_given_out(name: str, notebook: Notebook) -> bool:
     """True if a notebook lies where the course put it, and is not a student's copy."""
     path = PurePosixPath(name)
     return key(notebook, "name") == path.stem and str(path.parent) in ("notebooks", "notebooks/workshops")
@@ -101,7 +101,7 @@ def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given:
                 "repair or rename it, and run the command again"
             )
     merge = Merge(new, state.received, given, missed, files)
-    ours = [name for name in old if name in new or _was_given_out(name, old[name])]
+    ours = [name for name in old if name in new or was_given_out(name, old[name])]
     for name in ours:
         if merge.take(name, old[name]) and name not in new:
             plan.changes[name] = (saved[name], None)
@@ -135,14 +135,16 @@ def plan_return(folder: Path, files: Files, received: Given) -> Plan:
     """Plan to add files from another copy of the course, which has `received` these, to a folder of notebooks."""
     places = [name for name in names_below(folder) if name.endswith(".ipynb")]
     saved = {f"notebooks/{name}": (folder / name).read_bytes() for name in places}
-    here = {name: notebook for name in saved if (notebook := parse(saved[name])) and _was_given_out(name, notebook)}
+    here = {name: notebook for name in saved if (notebook := parse(saved[name])) and was_given_out(name, notebook)}
     brought = {name: notebook for name in files if is_notebook(name) and (notebook := parse(files[name]))}
     merge = Merge(here, received, received | given_in({name: saved[name] for name in here}), in_use=True)
     plan = Plan()
     for name, data in files.items():
-        is_ours = name in brought and _was_given_out(name, brought[name])
+        is_ours = name in brought and was_given_out(name, brought[name])
         if not (is_ours and merge.take(name, brought[name])):
             _plan_own_file(plan, folder, name, data, received)
+    for name in merge.doubtful:  # even if nothing is merged, the student must hear of edits that may be missing
+        plan.notes[name] = list(merge.notes[name])
     for name in sorted({*merge.parked, *(path for path, _ in merge.instead | merge.below)}):
         notebook = here[name]
         ids = {cell["id"] for cell in notebook["cells"]}
@@ -154,7 +156,10 @@ def plan_return(folder: Path, files: Files, received: Given) -> Plan:
         first = merged(map(stored, forms))
         if sorted(_texts(cells)) == sorted(_texts(notebook["cells"])) and first == records_in(notebook):
             continue
-        plan.changes[name] = (saved[name], _merged(notebook, notebook, cells, first))
+        data = _merged(notebook, notebook, cells, first)
+        plan.changes[name] = (saved[name], data)
+        if not any(cell.get("outputs") for cell in added):
+            plan.trusted[name] = data
         clashes = [f"two of your cells now define {helper}, so delete one" for helper in clashing_helpers(own, added)]
         plan.notes[name] = ["merged", *merge.notes[name], *clashes]
     return plan

@@ -71,12 +71,14 @@ def test_nothing_is_lost_in_an_empty_copy_one_with_newer_answers_or_a_corrected_
         (home / "notebooks/.dslab-review").write_text(MISTAKE)
         (home / "notebooks/.dslab-practice").write_text("a raft 50%")
         (home / "notebooks/sketch.png").write_bytes(bytes(range(256)))
+        (home / "todo.txt").write_text("Raft")
         open_notebook(page, address)
         page.evaluate(ANSWER, ["start-echo", RIGHT])
         expect(page.locator(TICK)).to_have_text("✓")
         assert page.evaluate(ADD_CELL, "Monday's unsaved remark")
         names = download_all(page, file)
-        assert {name for name in names if "notebooks/" in name} == {f"notebooks/{FIRST}", "notebooks/sketch.png"}
+        own = {name.removeprefix("notebooks/") for name in names if "notebooks/" in name}
+        assert own == {FIRST, "sketch.png", "from-course-folder/todo.txt"}
         assert (
             page.request.get(address.replace(f"lab/tree/notebooks/{FIRST}", "files/notebooks/.dslab-review")).status
             == 404
@@ -105,6 +107,7 @@ def test_nothing_is_lost_in_an_empty_copy_one_with_newer_answers_or_a_corrected_
                 expect(page.locator(TICK)).to_have_text("✓")
             assert page.evaluate(ADD_CELL, "Today's unsaved remark")
             assert "Added to your records: review; practice; kept answers" in bring_back(page, file, is_laptop)
+            assert (folder / "from-course-folder/todo.txt").read_text() == "Raft"
             assert page.evaluate(SOURCE, "start-echo-exercise") == (NEWER if copy == "newer" else RIGHT)
             shown = page.evaluate(ON_SCREEN)
             assert all(text in shown for text in ("Monday's unsaved remark", "Today's unsaved remark", "«é»"))

@@ -8,17 +8,22 @@ from datetime import date
 
 import nbformat
 import pytest
-from nbformat.v4 import new_code_cell
+from nbformat.sign import NotebookNotary
+from nbformat.v4 import new_code_cell, new_output
 
+from dslab.common.contents import Exercise
+from dslab.common.outputs import RECORD
 from dslab.exams.scores import read_tries
 from dslab.grading.reading import regions
 from dslab.grading.reading.discovery import find_hand_ins
 from dslab.lite import all_work
 from dslab.lite.all_work import MARKER, bring_back, download
-from dslab.release.files import RELEASED, CourseError
+from dslab.release.files import _LOCAL, RELEASED, CourseError
+from dslab.release.git import git
 from dslab.release.given import given_in, to_json
 from dslab.widgets.progress.kept_answers import KeptAnswer, read_kept
 from dslab.widgets.progress.mistakes import Mistakes
+from dslab.widgets.progress.record import Record
 
 from .test_update import MINE, STUB, edition, exercise, saved, texts
 
@@ -44,8 +49,15 @@ def add_cell(path, text, name="0123abcd"):
     nbformat.write(notebook, path)
 
 
+def put(folder, names):
+    """Writes files that contain their own names."""
+    for name in names:
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(name)
+
+
 def zip_of(folder):
-    file = folder.parent / "my-work-not-a-hand-in (1).zip"
+    file = folder.parents[1] / "my-work-not-a-hand-in (1).zip"
     file.write_bytes(download(folder, {})[0])
     return file
 
@@ -68,6 +80,11 @@ def everything(folder):
 
 def wrong(day, right=False):
     return json.dumps({"day": day, "id": "q", "right": right})
+
+
+@pytest.fixture(autouse=True)
+def own_signatures(tmp_path_factory, monkeypatch):
+    monkeypatch.setenv("JUPYTER_DATA_DIR", str(tmp_path_factory.mktemp("jupyter")))
 
 
 @pytest.fixture
@@ -96,9 +113,126 @@ def test_only_work_travels_and_the_screen_counts(monday):
 def test_what_cannot_come_back_is_named_and_the_rest_travels(monday, monkeypatch):
     monkeypatch.setattr(all_work, "LIMIT_MB", 0.01)
     (monday / "film.bin").write_bytes(bytes(20_000))
-    data, lines = download(monday, {"../outside.py": b""})
-    assert [line.split()[0] for line in lines[1:]] == ["../outside.py", "film.bin"]
-    assert "notebooks/one.ipynb" in entries(io.BytesIO(data))
+    put(monday, ["before-update/1/one.ipynb", "project/.git/HEAD", "dslab.py", "a/b/.dslab-review", "what:now.txt"])
+    put(monday.parent, ["dslab/sim/node.py"])
+    (monday / "link").symlink_to(monday / "my-programs")
+    data, lines = download(monday, {"../../far.py": b"", "Notes.txt": b"", "notes.txt": b"1"})
+    inside = ".secret a/b/.dslab-review before-update dslab.py film.bin link notes.txt project/.git what:now.txt"
+    names = ", ".join(["../far.py", "dslab/sim/node.py", *(f"notebooks/{name}" for name in inside.split())])
+    assert lines[1:] == [f"Left out because of size, name or place: {names}. Copy what you need separately."]
+    (file := monday.parent / "work.zip").write_bytes(data)
+    folder = course(monday.parents[1] / "empty")
+    bring_back(folder, file)
+    assert MINE in texts(folder / "one.ipynb")
+
+
+def test_programs_projects_copies_and_files_beside_the_readme_come_back(monday, tmp_path):
+    own = ["workshops/my-programs/raft/answer.py", "project/service.py", "project/failing-runs/1a.json", "case.json"]
+    put(monday, [*own, "workshops/my-programs/raft/.answer.py.dslab", "project/__pycache__/service.pyc"])
+    put(monday.parent, ["todo.txt", "sketches/a.txt", ".bash_history", ".cache/kafka.jar"])
+    (monday / "two-Copy1.ipynb").write_bytes((monday / "two.ipynb").read_bytes())
+    (monday / ".secret").unlink()
+    assert len(download(monday, {})[1]) == 1
+    folder = course(tmp_path / "empty")
+    bring_back(folder, zip_of(monday))
+    assert [(folder / name).read_text() for name in own] == own
+    assert texts(folder / "two-Copy1.ipynb") == ["other"]
+    assert sorted(everything(folder / "from-course-folder").values()) == [b"sketches/a.txt", b"todo.txt"]
+
+
+def test_every_record_that_a_course_keeps_to_itself_travels():
+    assert {name for name in _LOCAL if name.startswith(".dslab-")} - {RECORD} == all_work.RECORDS.keys()
+
+
+def test_no_more_files_travel_than_can_come_back(monday, tmp_path, monkeypatch):
+    for module in ("dslab.release.fetch", "dslab.lite.all_work"):
+        monkeypatch.setattr(f"{module}.MAX_FILES", 8)
+    put(monday, [f"runs/{number}.json" for number in range(30)])
+    assert "28 files in notebooks/runs" in download(monday, {})[1][1]
+    folder = course(tmp_path / "empty")
+    bring_back(folder, zip_of(monday))
+    assert MINE in texts(folder / "one.ipynb")
+
+
+@pytest.mark.parametrize("checkout", ["branch", "shallow", "detached", "own commit"])
+def test_a_clone_without_a_releases_fingerprints_knows_its_work_from_git(tmp_path, checkout):
+    def commit(place):
+        git(place, "add", ".")
+        git(place, "-c", "user.name=Test", "-c", "user.email=test@example.org", "commit", "-m", "Change")
+
+    origin, first, second = tmp_path / "origin", tmp_path / "first", tmp_path / "second"
+    course(origin)
+    (origin / RELEASED).unlink()
+    put(origin, ["README.md", "dslab/__init__.py", "tests/test_sim.py", "notebooks/source/one.py"])
+    git(origin, "init")
+    commit(origin)
+    git(tmp_path, "clone", *(["--depth=1"] if checkout == "shallow" else []), origin.as_uri(), "first")
+    if checkout == "detached":
+        git(first, "checkout", "--detach")
+    assert download(first / "notebooks", {})[1] == ["It contains: no work yet."]
+    saved(first / "notebooks", edition(one=["intro teh", exercise()]), {"votes-exercise": MINE})
+    put(first, ["todo.txt"])
+    if checkout == "own commit":
+        commit(first)
+    said = download(first / "notebooks", {})[1]
+    assert said == ["It contains: notebooks/from-course-folder/todo.txt, notebooks/one.ipynb."]
+    saved(origin / "notebooks", edition(one=["intro the", exercise()]), {})
+    commit(origin)
+    git(tmp_path, "clone", origin.as_uri(), "second")
+    bring_back(second / "notebooks", zip_of(first / "notebooks"))
+    assert texts(second / "notebooks/one.ipynb") == ["intro the", MINE]
+
+
+def test_without_any_fingerprints_the_student_hears_what_may_be_missing(tmp_path):
+    first, second = course(tmp_path / "first", {"other": "other, with my remark"}), course(tmp_path / "second")
+    (first.parent / RELEASED).unlink()
+    for path in first.glob("*.ipynb"):
+        path.write_bytes(path.read_bytes().replace(b"dslab_site", b"no_stamp"))
+    put(first.parent, ["diary.txt"])
+    assert download(first, {})[1][1:] == ["Files that are saved outside the folder notebooks are not in it."]
+    assert "notebooks/from-course-folder/diary.txt" not in entries(zip_of(first))
+    assert "only in the backup" in bring_back(second, zip_of(first))[0]
+    assert b"my remark" in entries(next(second.glob("before-update/*/download.zip")))["notebooks/two.ipynb"]
+
+
+@pytest.mark.parametrize("was_trusted", [True, False])
+@pytest.mark.parametrize("brings_output", [True, False])
+def test_a_trusted_notebook_stays_so_unless_the_zip_brings_an_output(monday, tmp_path, was_trusted, brings_output):
+    folder = course(tmp_path / "empty")
+    if brings_output:
+        notebook = nbformat.read(monday / "one.ipynb", 4)
+        notebook.cells[-1].outputs = [new_output("display_data", {"text/html": "<b>mine</b>"})]
+        notebook.cells[-1].metadata.trusted = True
+        nbformat.write(notebook, monday / "one.ipynb")
+    with NotebookNotary() as notary:
+        if was_trusted:
+            notary.sign(nbformat.read(folder / "one.ipynb", 4))
+    said = "\n".join(bring_back(folder, zip_of(monday)))
+    with NotebookNotary() as notary:
+        is_trusted = notary.check_signature(nbformat.read(folder / "one.ipynb", 4))
+    assert is_trusted == (was_trusted and not brings_output)
+    assert ("run their cells again" in said) != is_trusted
+
+
+def test_a_check_that_passed_failed_and_passed_again_keeps_its_tick(monday, tmp_path):
+    folder = course(tmp_path / "tuesday")
+    for place, check in ((monday, "there"), (folder, "here")):
+        record = Record(place)
+        for failed in (False, True, False):
+            record.add(check, date(2027, 1, 4), "digest", failed)
+    bring_back(folder, zip_of(monday))
+    votes = Exercise("votes", "", 0, "", "", {"here": "", "there": ""})
+    assert Record(folder, lambda _: "digest").passes(votes) == [True, True]
+
+
+def test_the_kept_answer_with_most_checks_counts_however_its_line_is_laid_out(monday, tmp_path):
+    folder = course(tmp_path / "tuesday")
+    (monday / ".dslab-kept-answers").write_text(
+        json.dumps(asdict(KeptAnswer("votes", MINE, {}, {}, 10)), sort_keys=True)
+    )
+    (folder / ".dslab-kept-answers").write_text(json.dumps(asdict(KeptAnswer("votes", NEWER, {}, {}, 9))) + "\n{cut")
+    bring_back(folder, zip_of(monday))
+    assert read_kept(folder, "votes").code == MINE
 
 
 def test_a_corrected_course_keeps_its_corrections_and_an_answer_follows_its_exercise(monday, tmp_path):

@@ -2,7 +2,7 @@
 import { askKernel } from "./ask.js";
 import { element } from "./cells.js";
 
-const LIMIT_MB = 50;
+const LARGEST_ZIP = 70e6; // bytes: `LIMIT_MB` of work, and the names of up to 20,000 files
 const NO_SERVER = "The server is not responding, or cannot write files. “Download this notebook” still works";
 
 const failWith = (/** @type {string} */ message) => () => Promise.reject(new Error(message));
@@ -62,8 +62,8 @@ async function download(app, panel) {
 function bringBack(lab, panel, title) {
   const input = element("input", { type: "file", accept: ".zip" });
   const change = async () => (await askWith(lab.app, panel, "bring back", input.files[0])).lines;
-  const refuse = failWith(`Nothing was changed, because this file exceeds the limit of ${LIMIT_MB} MB`);
-  const work = () => (input.files[0].size > LIMIT_MB * 1e6 ? refuse() : changeFiles(lab.app, change));
+  const refuse = failWith("Nothing was changed, because this file is too large to be a download of your work");
+  const work = () => (input.files[0].size > LARGEST_ZIP ? refuse() : changeFiles(lab.app, change));
   input.onchange = () => report(lab, panel, title, work);
   input.click();
 }
