@@ -17,15 +17,23 @@ from dslab.check.consistency.history import HistoryError, check_history
     ("[1, 2 ,3]", [1, 2, 3]), ("(1 (2))", [1, [2]]), ("#{1 2}", {1, 2}), ("{:a 1, \"b\" [2]}", {"a": 1, "b": [2]}),
     ("{[1 2] 3}", {(1, 2): 3}), ("; note\n [1 ; two\n 3]", [1, 3]), ("[1 #_ 2 3 #_[4 5]]", [1, 3]),
     ('#inst "2020"', "2020"), ("#jepsen.history.Op{:f :read}", {"f": "read"}), ("^:fast [1]", [1]), ("[]", []),
-    ("##Inf", float("inf")),
+    ("##Inf", float("inf")), ("[a#b c^d :e#{}]", ["a#b", "c^d", "e#", {}]), ("[1 #tag 2 ^:m 3;x\n4]", [1, 2, 3, 4]),
 ])
 def test_edn(text, value):
     assert Edn(text).value() == value
 
 
+@pytest.mark.parametrize("blanks", range(6))
+def test_no_number_of_a_long_vector_is_cut_in_two(blanks):
+    numbers = list(range(10_000, 12_000))
+    assert Edn("[" + " " * blanks + " ".join(map(str, numbers)) + "]").value() == numbers
+
+
 @pytest.mark.parametrize(("text", "says"), [
     ("[1\n2", "line 2: invalid EDN: the input ends before a closing ]"),
     ("{:a\n}", "line 1: a map has a key without a value"),
+    ("[\n{:a [\n1]\n:b}]", "line 2: a map has a key without a value"),
+    pytest.param("[1\n" + "9" * 4001 + "]", "line 2: invalid EDN: a number has more than 4000 digits", id="long"),
     ("]", "line 1: invalid EDN: unmatched closing ]"),
     ('["a\n]', 'line 1: invalid EDN: a string has no closing "'),
     ("", "line 1: invalid EDN: the input ends where a value was expected"),
@@ -178,6 +186,23 @@ def test_errors_name_the_line(form, text, says):
     with pytest.raises(HistoryError) as error:
         read_history(text, form)
     assert says in str(error.value) and "\n" not in str(error.value)
+
+
+@pytest.mark.parametrize("name", ["value", "error"])
+def test_any_field_may_be_nested_up_to_the_limit(name):
+    def event(depth):
+        return f'\n{{"process": 0, "type": "invoke", "f": "write", "{name}": {"[" * depth}1{"]" * depth}}}'
+
+    assert len(read_events(event(98))) == 1
+    with pytest.raises(HistoryError, match="line 2: brackets are nested more than 100 deep"):
+        read_events(event(99))
+
+
+def test_every_field_may_keep_the_colon_of_its_keyword():
+    event = {"process": 0, "type": ":ok", "f": ":write", "key": "x", "value": 1, "index": 1, "time": 20}
+    for name in event:
+        with_colon = {f":{field}" if field == name else field: value for field, value in event.items()}
+        assert read_events(json.dumps(with_colon)) == read_events(json.dumps(event))
 
 
 def test_an_empty_list_is_a_history():

@@ -11,24 +11,27 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import Any
 
 from dslab.common.limits import NESTING
 
 from .history import HistoryError, hashable
 
-BLANK = re.compile(r"(?:[\s,]+|;[^\n]*|#!/[^\n]*)*")
+DEEPEST = NESTING           # collections, tags and the like within each other
+LONGEST = 4_000             # digits of a number
+OPENING = re.compile(r"[\s,]*(?:(?:;|#!/)[^\n]*[\s,]*)*(#[{_]|.|)")      # what follows the blanks and comments
 TOKEN = re.compile(r"""[^\s,;()\[\]{}"]+""")
 TEXT = re.compile(r'"([^"\\]*(?:\\.[^"\\]*)*)"', re.DOTALL)
+ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
 INTEGER = re.compile(r"[+-]?\d+N?")
 DECIMAL = re.compile(r"[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?")
-PLAIN = re.compile(r"""[\s,]*+(?::([^\s,;()\[\]{}"]+)|([0-9]{1,18})|nil)(?![^\s,;()\[\]{}"])""")     # most values
+# Whole atoms in a row, with the blanks between them. A row is too short to hold a number that must be refused.
+ATOMS = re.compile(rf"""[^;()\[\]{{}}"#^]{{1,{LONGEST}}}(?:(?=[()\[\]{{}}"])|(?<=[\s,]))""")
 ENDS = {"(": ")", "[": "]", "{": "}", "#{": "}"}
 WORDS: dict[str, Any] = {"nil": None, "true": True, "false": False}
 ESCAPES = {"n": "\n", "t": "\t", "r": "\r"}
 CHARACTERS = {"newline": "\n", "space": " ", "tab": "\t", "return": "\r"}
-DEEPEST = NESTING           # collections, tags and the like within each other
-LONGEST = 4_000             # digits of a number
 
 
 class Edn:
@@ -52,17 +55,32 @@ class Edn:
 
     def opens(self) -> str | None:
         """What the next form begins with: "(", "[", "{", "#{", another character, or None at the end."""
-        self._skip()
-        return "#{" if self.text.startswith("#{", self.place) else self.text[self.place:self.place + 1] or None
+        sign = self.text[self.place:self.place + 1]
+        if sign and sign not in ",;#" and not sign.isspace():      # there is nothing to pass over
+            return sign
+        while True:
+            found = OPENING.match(self.text, self.place)
+            assert found is not None      # it matches nothing too
+            self.place = found.start(1)
+            if found[1] != "#_":
+                return found[1] or None
+            self.place = found.end()
+            self.value()                  # `#_` discards it
 
     def forms(self, end: str | None = None) -> Iterator[tuple[int, Any]]:
         """All forms up to the bracket `end`, or to the end of the text: (line, value)."""
-        while (opening := self.opens()) != end:
-            if opening is None:
-                raise self.error(f"the input ends before a closing {end}")
-            line = self.line
-            yield line, self.value()
-        self.place += len(end or "")
+        while not self._leaves(end):
+            yield self.line, self.value()
+
+    def _leaves(self, end: str | None) -> bool:
+        """Passes over the bracket `end` if it comes next, and returns whether it did."""
+        opening = self.opens()
+        if opening == end:
+            self.place += len(end or "")
+            return True
+        if opening is None:
+            raise self.error(f"the input ends before a closing {end}")
+        return False
 
     def enter(self) -> str:
         """Goes into a collection; returns the bracket that ends it."""
@@ -75,86 +93,88 @@ class Edn:
         self.depth += 1
         if self.depth > DEEPEST:
             raise self.error(f"brackets or tags are nested more than {DEEPEST} deep")
-        value = self._form()
+        opening = self.opens()
+        if opening in ENDS:
+            value = self._collection(opening)
+        elif opening is None:
+            raise self.error("the input ends where a value was expected")
+        elif opening == '"':
+            value = self._string()
+        elif opening in ")]}":
+            raise self.error(f"unmatched closing {opening}")
+        else:
+            value = self._token()
         self.depth -= 1
         return value
 
-    def _form(self) -> Any:
-        opening = self.opens()
-        if opening is None:
-            raise self.error("the input ends where a value was expected")
-        if opening in ENDS:
-            return self._collection(opening)
-        if opening == '"':
-            found = TEXT.match(self.text, self.place)
-            if found is None:
-                raise self.error('a string has no closing "')
-            self.place = found.end()
-            return re.sub(r"\\(u[0-9a-fA-F]{4}|.)", _unescaped, found[1], flags=re.DOTALL)
-        if opening in ")]}":
-            raise self.error(f"unmatched closing {opening}")
-        return self._atom()
+    def _string(self) -> str:
+        found = TEXT.match(self.text, self.place)
+        if found is None:
+            raise self.error('a string has no closing "')
+        self.place = found.end()
+        return ESCAPE.sub(_unescaped, found[1])
 
     def _collection(self, opening: str) -> Any:
-        line = self.line
+        start = self.place
+        self.place += len(opening)
+        end = ENDS[opening]
         items: list[Any] = []
-        others = self.forms(self.enter())
         while True:
-            while self.depth < DEEPEST and (plain := PLAIN.match(self.text, self.place)):
-                items.append(int(plain[2]) if plain[2] else plain[1])
-                self.place = plain.end()
-            if (other := next(others, None)) is None:
+            # Most of a history is atoms, and `split` separates them several times faster than a match for each.
+            row = ATOMS.match(self.text, self.place)
+            if row and self.depth < DEEPEST:
+                items += map(_atom, row[0].replace(",", " ").split())
+                self.place = row.end()
+            if self._leaves(end):
                 break
-            items.append(other[1])
+            items.append(self.value())
         if opening == "#{":
             return frozenset([hashable(item) for item in items])
         if opening != "{":
             return items
         if len(items) % 2:
+            line = self.line - self.text.count("\n", start, self.place)
             raise HistoryError(f"line {line}: a map has a key without a value")
-        return {hashable(key): value for key, value in zip(items[::2], items[1::2])}
+        keys, values = items[::2], items[1::2]
+        try:
+            return dict(zip(keys, values))
+        except TypeError:                                          # a key is a collection
+            return dict(zip(map(hashable, keys), values))
 
-    def _atom(self) -> Any:
+    def _token(self) -> Any:
         found = TOKEN.match(self.text, self.place)
         assert found is not None          # every other character is a bracket, a quote or blank
         token = found[0]
         self.place = found.end()
-        if token.startswith("#"):
-            if token.startswith("#_"):
-                self.place = found.start() + 2
-                self.value()
-                return self.value()
+        if token[0] == "#":
             if token in ("##Inf", "##-Inf", "##NaN"):
                 return float(token[2:].lower())
             return self.value()                                    # a tag
-        if token.startswith("^"):                                  # metadata
+        if token[0] == "^":                                        # metadata
             self.place = found.start() + 1
             self.value()
             return self.value()
-        if token.startswith("\\"):
-            return CHARACTERS.get(token[1:], token[1:2] or self.text[self.place - 1:self.place])
-        if token.startswith(":"):
-            return token[1:]
-        if INTEGER.fullmatch(token):
-            if len(token) > LONGEST:
-                raise self.error(f"a number has more than {LONGEST} digits")
-            return int(token.rstrip("N"))
-        if DECIMAL.fullmatch(token):
-            return float(token.rstrip("M"))
-        return WORDS.get(token, token)
-
-    def _skip(self) -> None:
-        """Passes over blanks, comments and what `#_` discards before the end of a collection."""
-        while True:
-            self.place = BLANK.match(self.text, self.place).end()  # type: ignore[union-attr]  # it matches nothing too
-            if not self.text.startswith("#_", self.place):
-                return
-            self.place += 2
-            self.value()
+        if len(token) > LONGEST and INTEGER.fullmatch(token):
+            raise self.error(f"a number has more than {LONGEST} digits")
+        return _atom(token)
 
     def error(self, what: str) -> HistoryError:
         """What is wrong at this place."""
         return HistoryError(f"line {self.line}: invalid EDN: {what}")
+
+
+@lru_cache(maxsize=1024)    # a history repeats a few keywords and small numbers on every line
+def _atom(token: str) -> Any:
+    """Returns the value of a number, a keyword, a character or a symbol."""
+    if INTEGER.fullmatch(token):
+        return int(token.rstrip("N"))
+    if token.startswith(":"):
+        return token[1:]
+    if token.startswith("\\"):
+        return CHARACTERS.get(token[1:], token[1:2] or token)
+    if DECIMAL.fullmatch(token):
+        return float(token.rstrip("M"))
+    return WORDS.get(token, token)
 
 
 def _unescaped(found: re.Match[str]) -> str:

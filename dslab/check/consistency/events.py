@@ -7,26 +7,32 @@ Source of the fields: Jepsen's history format, https://github.com/jepsen-io/hist
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from itertools import groupby, pairwise
-from typing import Any, NamedTuple
+from operator import attrgetter
+from typing import Any
 
 from .edn import DEEPEST, LONGEST, Edn
-from .history import HistoryError, hashable
+from .history import SIMPLE, HistoryError, hashable
 from .notation import HELP, TYPES, in_lines, items
 
 NEMESIS = "nemesis"                 # who makes the faults in Jepsen
 STAMP = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))?(Z|[+-]\d\d:\d\d)?")
+WITH_COLON = frozenset({":process", ":type", ":f", ":key", ":value", ":index", ":time"})     # the fields that we read
 
 
-class Event(NamedTuple):
+@dataclass(slots=True)
+class Event:
     """One event.
 
     Attributes:
         place: which one it is in real time, from 0; simultaneous ones have the same. line: where it stands.
         process: who, a number or a name. type: one of TYPES.
-        do: what, the field "f". key, value: of what, with what. fields: all that stands there.
+        do: what, the field "f". key, value: of what, with what.
+        index, time: the fields that tell the order, or None.
     """
 
     place: int
@@ -36,12 +42,12 @@ class Event(NamedTuple):
     do: Any
     key: Any
     value: Any
-    fields: Mapping[str, Any]
+    index: Any
+    time: Any
 
-    @property
-    def by_client(self) -> bool:
-        """Whether a client did this, and not a nemesis."""
-        return not (isinstance(self.process, str) and self.process.lower() == NEMESIS)
+    def about(self, key: Any, value: Any) -> Event:
+        """Returns a copy of this event with another key and value."""
+        return Event(self.place, self.line, self.process, self.type, self.do, key, value, self.index, self.time)
 
 
 def read_events(text: str) -> list[Event]:
@@ -68,19 +74,16 @@ def of_clients(events: Sequence[Event]) -> tuple[list[Event], dict[str, int]]:
 
     No client is `nemesis`, nor who has a name and only ever notes something ("info"), other things than clients do.
     """
+    names = {event.process for event in events if isinstance(event.process, str)}
+    if not names:
+        return list(events), {}
+    nemeses = {name for name in names if name.lower() == NEMESIS}
     asked = any(event.type == "invoke" for event in events)
-    does = {event.do for event in events if event.by_client and event.type != "info"}
-    notes_only: dict[Any, bool] = {}
-    for event in events:
-        noted = event.type == "info" and isinstance(event.process, str) and (asked or event.do not in does)
-        notes_only[event.process] = notes_only.get(event.process, True) and noted
-    clients, others = [], dict[str, int]()
-    for event in events:
-        if event.by_client and not notes_only[event.process]:
-            clients.append(event)
-        else:
-            others[str(event.process)] = others.get(str(event.process), 0) + 1
-    return clients, others
+    does = {event.do for event in events if event.type != "info" and event.process not in nemeses}
+    active = {event.process for event in events if event.type != "info" or (not asked and event.do in does)}
+    others = nemeses | (names - active)
+    clients = [event for event in events if event.process not in others]
+    return clients, Counter(event.process for event in events if event.process in others)
 
 
 # ---- when
@@ -89,12 +92,15 @@ def of_clients(events: Sequence[Event]) -> tuple[list[Event], dict[str, int]]:
 def in_order(events: Sequence[Event]) -> tuple[list[Event], str]:
     """Events in the order in which they happened, and a note if that is not the order of their lines.
 
+    If the events have to be sorted, each one's `place` is updated.
+
     Raises:
         HistoryError: the lines are out of order, and what stands there does not tell the right one.
     """
     doubt = ""
     for name in ("index", "time"):
-        known = [(at, event) for event in events if (at := _moment(event.fields.get(name))) is not None]
+        written = zip(map(attrgetter(name), events), events)
+        known = [(at, event) for value, event in written if value is not None and (at := _moment(value)) is not None]
         back = next((pair for pair in pairwise(known) if pair[1][0] < pair[0][0]), None)
         if back is None:
             if len(known) == len(events):
@@ -118,13 +124,15 @@ def _by(known: Sequence[tuple[float, Event]]) -> list[Event]:
     found: list[Event] = []
     for _, together in groupby(sorted(known, key=lambda pair: pair[0]), key=lambda pair: pair[0]):
         place = len(found)
-        found += [event._replace(place=place) for _, event in together]
+        for _, event in together:
+            event.place = place
+            found.append(event)
     return found
 
 
 def _moment(value: Any) -> float | None:
     """A time as a number: a date and time of day as nanoseconds."""
-    if isinstance(value, (int, float)) and not isinstance(value, bool):
+    if isinstance(value, (int, float)):
         return value if value == value else None
     if not isinstance(value, str):
         return None
@@ -145,71 +153,76 @@ def _moment(value: Any) -> float | None:
 # ---- what
 
 
-def _too_deep(value: Any) -> bool:
-    """Whether more than DEEPEST collections are in each other."""
-    level = [value]
-    for _ in range(DEEPEST):
-        level = [item for one in level if isinstance(one, (list, dict))
-                 for item in (one.values() if isinstance(one, dict) else one)]
-        if not level:
-            return False
-    return True
-
-
 def _event(place: int, line: int, fields: Any) -> Event:
-    if not isinstance(fields, Mapping):
+    if not isinstance(fields, dict):
         raise HistoryError(f"line {line}: an event must be a map with process, type, f and value, not "
                            f"{str(fields)[:60]}")
-    named = {_name(name): value for name, value in fields.items()}
-    kind = _name(named.get("type"))
-    kind = kind.strip().lower() if isinstance(kind, str) else kind
+    if not WITH_COLON.isdisjoint(fields):
+        fields = {_name(name): value for name, value in fields.items()}
+    kind = fields.get("type")
+    if kind not in TYPES:
+        kind = _type(kind, line)
+    process, do = _process(fields.get("process")), _name(fields.get("f"))
+    for name, value in fields.items():
+        if type(value) in SIMPLE:
+            continue
+        fields[name] = _unlike_numbers(value, line, depth=2)
+        if name in ("process", "f") and isinstance(value, (list, dict)):
+            raise HistoryError(f"line {line}: the field {name!r} of an event must be a number or a name, not "
+                               f"{str(value)[:60]}")
+    key = hashable(fields.get("key"))
+    return Event(place, line, process, kind, do, key, fields.get("value"), fields.get("index"), fields.get("time"))
+
+
+def _type(written: Any, line: int) -> str:
+    """Returns the one of TYPES that is written with a colon, blanks or capitals, and refuses anything else."""
+    kind = _name(written).strip().lower() if isinstance(written, str) else written
     if kind not in TYPES:
         raise HistoryError(f"line {line}: the type of an event must be one of {', '.join(map(repr, TYPES))}, not "
                            f"{kind!r}")
-    if _too_deep(fields):
-        raise HistoryError(f"line {line}: brackets are nested more than {DEEPEST} deep")
-    process, do = _process(named.get("process")), _name(named.get("f"))
-    for name, told in (("process", process), ("f", do)):
-        if isinstance(told, (list, Mapping)):
-            raise HistoryError(f"line {line}: the field {name!r} of an event must be a number or a name, not "
-                               f"{str(told)[:60]}")
-    return Event(place, line, process, kind, do, hashable(_unlike_numbers(named.get("key"))),
-                 _unlike_numbers(named.get("value")), named)
+    return kind
 
 
-def _unlike_numbers(value: Any) -> Any:
-    """A value in which true and false are words: to Python they are equal to 1 and 0, and to no store."""
+def _unlike_numbers(value: Any, line: int, depth: int) -> Any:
+    """A value in which true and false are words: to Python they are equal to 1 and 0, and to no store.
+
+    Raises:
+        HistoryError: it is nested too deeply. `depth` is its own level, where the event's is 1.
+    """
+    if type(value) in SIMPLE:
+        return value
     if isinstance(value, bool):
         return "true" if value else "false"
-    if isinstance(value, (list, tuple)):
-        return type(value)([_unlike_numbers(item) for item in value])
-    if isinstance(value, frozenset):
-        return frozenset([_unlike_numbers(item) for item in value])
-    if isinstance(value, Mapping):
-        return {_unlike_numbers(key): _unlike_numbers(item) for key, item in value.items()}
+    if value and depth >= DEEPEST:
+        raise HistoryError(f"line {line}: brackets are nested more than {DEEPEST} deep")
+    if isinstance(value, dict):
+        keys = _unlike_numbers(list(value), line, depth)
+        values = _unlike_numbers(list(value.values()), line, depth)
+        return dict(zip(keys, values))
+    for item in value:
+        if type(item) not in SIMPLE:      # only then is a copy needed
+            return type(value)([_unlike_numbers(item, line, depth + 1) for item in value])
     return value
 
 
 def _name(value: Any) -> Any:
     """A name without the colon that a conversion may have left."""
-    return value[1:] if isinstance(value, str) and value.startswith(":") else value
+    return value.removeprefix(":") if isinstance(value, str) else value
 
 
 def _process(value: Any) -> Any:
     """A process: a number even where it stands in quotes."""
-    value = _name(value)
-    return int(value) if isinstance(value, str) and value.isdecimal() and len(value) <= LONGEST else value
+    if not isinstance(value, str):
+        return value
+    name = value.removeprefix(":")
+    return int(name) if name.isdecimal() and len(name) <= LONGEST else name
 
 
-class Pair(NamedTuple):
-    """A question and its answer; `answer` is None if there was none."""
-
-    question: Event
-    answer: Event | None
+Pair = tuple[Event, Event | None]       # a question and its answer, which is None if there was none
 
 
 def paired(events: list[Event]) -> list[Pair]:
-    """The questions in order, each with its answer; what a nemesis did is left out.
+    """The questions in order, each with its answer. The events are those of clients.
 
     Raises:
         HistoryError: a process asks again before it was answered, or is answered without having asked.
@@ -219,23 +232,22 @@ def paired(events: list[Event]) -> list[Pair]:
     for event in events:
         if event.process is None:
             raise HistoryError(f"line {event.line}: an event has no process")
-        if not event.by_client:
-            continue
         before = open_.get(event.process)
         if event.type == "invoke":
             if before is not None:
+                pending, _ = found[before]
                 raise HistoryError(f"line {event.line}: process {event.process} invokes an operation while its "
-                                   f"operation on line {found[before].question.line} is still pending")
+                                   f"operation on line {pending.line} is still pending")
             open_[event.process] = len(found)
-            found.append(Pair(event, None))
+            found.append((event, None))
         elif before is None:
             raise HistoryError(f"line {event.line}: process {event.process} has a response ({event.type}) without an "
                                "invocation")
         else:
-            question = found[before].question
+            question, _ = found[before]
             if event.do != question.do:
                 raise HistoryError(f"line {event.line}: process {event.process} invoked {question.do} on line "
                                    f"{question.line}, but the response is for {event.do}")
-            found[before] = Pair(question, event)
+            found[before] = (question, event)
             del open_[event.process]
     return found

@@ -10,7 +10,7 @@ from importlib import import_module
 from typing import Any, NamedTuple
 
 from .edn import LONGEST
-from .events import Pair, paired
+from .events import Event, paired
 from .history import ANSWERS, FAILED, OK, UNKNOWN, HistoryError, Operation, hashable
 from .recording import Recording, by_key, recording
 
@@ -82,7 +82,7 @@ def jepsen_etcd(text: str | Recording) -> list[Operation]:
     for question, answer in paired(events):
         refused = answer is not None and answer.type == "fail" and question.do == "cas"
         timed_out = refused and not isinstance(answer.value, list)  # type: ignore[union-attr]
-        found.append(operation(Pair(question, None if timed_out else answer), refusal=refused))
+        found.append(operation(question, None if timed_out else answer, refusal=refused))
     return found
 
 
@@ -98,8 +98,9 @@ def porcupine_kv(text: str | Recording) -> list[Operation]:
                                f"{question.do!r}")
         if question.key is None:
             raise HistoryError(f"line {question.line}: {question.do} needs a :key")
-        texts = [None if event is None else event._replace(value=_text(event.value)) for event in (question, answer)]
-        found.append(operation(Pair(*texts), key=question.key))  # type: ignore[arg-type]
+        asked = question.about(question.key, _text(question.value))
+        answered = None if answer is None else answer.about(answer.key, _text(answer.value))
+        found.append(operation(asked, answered, key=question.key))
     return found
 
 
@@ -116,7 +117,7 @@ def knossos(text: str | Recording) -> list[Operation]:
     Objects are told apart by the field "key", or by values that are pairs [key value].
     """
     read = recording(text)
-    found = [operation(pair, key=pair.question.key) for pair in paired(by_key(read))]
+    found = [operation(question, answer, key=question.key) for question, answer in paired(by_key(read))]
     wrote = {o.argument for o in found if o.do == "write"}
     for o in found:
         other = _other_kind(o.result) if o.do == "read" and o.result not in wrote else None
@@ -147,19 +148,18 @@ def own(text: str | Recording) -> list[Operation]:
 
 # ---- for all of them
 
-def operation(pair: Pair, *, key: Any = None, refusal: bool = False) -> Operation:
+def operation(question: Event, answer: Event | None, *, key: Any = None, refusal: bool = False) -> Operation:
     """A question and its answer as an Operation.
 
     Args:
-        pair: of events. key: of what object.
+        answer: None if there was none. key: of what object.
         refusal: whether "fail" is an answer: a compare-and-set that did not find what it should replace.
     """
-    question, answer = pair
     kind = "info" if answer is None else answer.type
     done = kind == "ok" or kind == "fail" and refusal
     status = OK if done else FAILED if kind == "fail" else UNKNOWN
     argument, result = None if question.do in ANSWERS else hashable(question.value), None
-    if done and answer is not None and question.do in (*ANSWERS, "txn"):
+    if done and answer is not None and (question.do in ANSWERS or question.do == "txn"):
         result = hashable(answer.value)
     elif done and question.do == "cas":
         result = kind == "ok"

@@ -20,6 +20,7 @@ from dslab.sim.user_warnings import warn_user
 ANSWERS = ("read", "get", "dequeue", "drain", "generate")        # operations that are told something
 OK, FAILED, UNKNOWN = "ok", "failed", "unknown"                 # of an operation
 LEGAL, VIOLATION = "ok", "violation"                            # of a history; or UNKNOWN
+SIMPLE = frozenset({type(None), int, float, str})               # the types of values that need no conversion
 
 # Who judges a consistency: its module and its function of (operations, model, **options) -> HistoryVerdict.
 CONSISTENCY: dict[str, tuple[str, str]] = {
@@ -264,10 +265,10 @@ def parsed(command: Any) -> tuple[str, Any, Any]:
 
 def hashable(value: Any) -> Any:
     """A value that can be compared and looked up: lists become tuples, dicts tuples of pairs."""
-    if value is None or isinstance(value, (str, int)):
+    if type(value) in SIMPLE:
         return value
     if isinstance(value, (list, tuple)):
-        return tuple([hashable(item) for item in value])
+        return tuple([item if type(item) in SIMPLE else hashable(item) for item in value])
     if isinstance(value, Mapping):
         return tuple(sorted([(hashable(k), hashable(v)) for k, v in value.items()], key=repr))
     if isinstance(value, (set, frozenset)):

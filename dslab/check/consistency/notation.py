@@ -18,7 +18,8 @@ from .history import HistoryError
 TYPES = ("invoke", "ok", "fail", "info")
 SIGNS = ("[", "(", "{", "#{", "#", "^")             # what EDN or JSON can begin with
 BLANKS = re.compile(r"[\s,]*")
-LOGGER = re.compile(r".*?\bjepsen\.util\b[\s:-]*(?:\[[^\]]*\]\s*)?(?=\S)")
+# The test for a word's beginning comes second, because a pattern that begins with plain text is found much faster.
+LOGGER = re.compile(r"jepsen(?<!\wjepsen)\.util\b[\s:-]*(?:\[[^\]]*\]\s*)?(?=\S)")
 EVENT = re.compile(rf"(\S+)\s+:({'|'.join(TYPES)})(?:\s+(\S+)(?:\s+(.*))?)?\s*$")
 HELP = "a history has one event per line, such as {:process 0, :type :invoke, :f :read, :value nil}"
 
@@ -73,7 +74,7 @@ def _lines(text: str) -> Iterator[tuple[int, Any]]:
     logged = any("jepsen.util" in line for line in lines)
     found, strange = False, 0
     for number, line in enumerate(lines, start=1):
-        start = LOGGER.match(line) if logged else None
+        start = LOGGER.search(line) if logged else None
         event = EVENT.match(line.strip() if start is None else line[start.end():]) if start or not logged else None
         if event is None:
             strange = strange or (number if line.strip() and not logged else 0)

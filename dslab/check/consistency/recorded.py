@@ -43,8 +43,9 @@ def format_of(found: Recording, model: str) -> str:
     named = KIND.get(plain, plain)
     if named in FORMATS and named not in MODELS:
         return named
-    parts = [part for event in found.events for part in _parts(event.value)]
-    if parts and plain != "multi-register":
+    values = [event.value for event in found.events if isinstance(event.value, list)]
+    if plain != "multi-register" and any(map(_parts, values)):
+        parts = (part for value in values for part in _parts(value))
         lists = any(part[0] == "append" or part[0] in READS and isinstance(part[-1], (list, tuple)) for part in parts)
         return "elle-append" if lists else "elle-register"
     texts = bool(found.events) and all(event.do in ("get", "put", "append") and event.key is not None

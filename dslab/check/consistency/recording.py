@@ -14,6 +14,7 @@ from .history import HistoryError, Operation, hashable, operation_of
 from .notation import items
 
 OWN = frozenset({"client", "command", "invoked_us"})      # of an entry of `Trace.history`
+WITH_VALUE = ("invoke", "ok")       # events of other types may hold an error in place of their value
 
 
 @dataclass
@@ -95,16 +96,21 @@ def by_key(found: Recording) -> list[Event]:
     Raises:
         HistoryError: they should be pairs, and one is none.
     """
-    asked = [event for event in found.events if event.type in ("invoke", "ok")]
-    if found.independent is False or not asked:
+    if found.independent is False:
         return found.events
-    plain = next((event for event in asked if _apart(event) is None), None)
-    if found.independent and plain is not None:
-        raise HistoryError(f"line {plain.line}: with independent keys, each value must be a pair [key value]")
-    if plain is not None or not (found.independent or any(_tells(event) for event in asked)):
+    events = []
+    for event in found.events:
+        apart = _apart(event)
+        if apart is not None:
+            events.append(event.about(*apart))
+        elif event.type not in WITH_VALUE:
+            events.append(event)
+        elif found.independent:
+            raise HistoryError(f"line {event.line}: with independent keys, each value must be a pair [key value]")
+        else:
+            return found.events
+    if not any(found.independent or _tells(event) for event in found.events if event.type in WITH_VALUE):
         return found.events
-    events = [event._replace(key=apart[0], value=apart[1]) if (apart := _apart(event)) else event
-              for event in found.events]
     keys = len({event.key for event in events if event.type == "invoke"})
     found.notes.append(f"every value is a pair [key value]: {count(keys, 'key')} checked separately")
     return events

@@ -59,7 +59,7 @@ def _recorded(text: str | Recording, value: Value) -> list[Operation]:
     read = recording(text)
     events = by_key(read) if value is _transaction else read.events
     if events is read.events:                             # only pairs make databases of their own, not the field `key`
-        events = [event._replace(key=None) for event in events]
+        events = [event if event.key is None else event.about(None, event.value) for event in events]
     if not any(event.type == "invoke" for event in events):
         return [_operation(event, event, at, len(events) + at, value) for at, event in enumerate(events)]
     found: list[tuple[Event, Event | None]] = []
@@ -70,7 +70,9 @@ def _recorded(text: str | Recording, value: Value) -> list[Operation]:
             open_.append(len(found))
             found.append((event, None))
         elif open_:
-            at = next((at for at in open_ if _shape(found[at][0]) == _shape(event)), open_[0])
+            at = open_[0]
+            if len(open_) > 1:
+                at = next((at for at in open_ if _shape(found[at][0]) == _shape(event)), at)
             open_.remove(at)
             found[at] = (found[at][0], event)
         else:
