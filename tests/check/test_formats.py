@@ -172,6 +172,7 @@ def test_key_value():
     ("knossos", '{"process":0,"type":"invoke"}\n{"process":0,', "line 2: invalid JSON"),
     ("knossos", '[{"process":0,"type":"invoke"},\n{"process":0,', "line 2: invalid JSON"),
     ("knossos", "[{:process 0 :type :invoke :f :read}]\n[]", "line 2: invalid EDN: unexpected text after"),
+    ("knossos", '\n({"process" 0 "type" "ok" "f" "read"}', "line 2: invalid EDN: the input ends before a closing )"),
     ("porcupine-kv", "{:process 0 :type :invoke :f :cas :key 1}",
      "line 1: an operation must be 'get', 'put' or 'append', not 'cas'"),
     ("porcupine-kv", "{:process 0 :type :invoke :f :get}", "line 1: get needs a :key"),

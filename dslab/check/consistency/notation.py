@@ -37,10 +37,12 @@ def items(text: str) -> Iterator[tuple[int, Any]]:
         yield from _lines(text)
         return
     reader = Edn(text)
-    end = reader.enter() if reader.opens() in ("[", "(") else None
-    reader.opens()
-    if text[reader.place:reader.place + 1] == "{" and text[reader.place + 1:reader.place + 200].lstrip()[:1] == '"':
-        yield from _json_list(text, text.index("[")) if end else _json(text, reader.place)
+    opening = reader.opens()
+    start = reader.place
+    end = reader.enter() if opening in ("[", "(") else None
+    has_quoted_key = reader.opens() == "{" and text[reader.place + 1:reader.place + 200].lstrip()[:1] == '"'
+    if has_quoted_key and opening != "(":           # JSON has no round brackets
+        yield from _json_list(text, start) if end else _json(text, start)
         return
     found = reader.forms(end)
     first = next(found, None)
