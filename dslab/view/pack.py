@@ -7,7 +7,7 @@ because it may end differently there than in the parent.
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Any, TypeVar
 
 from dslab.sim import Event, MessageRecord
@@ -17,7 +17,7 @@ from .scene import Reading
 from .tallies import tallies_of
 from .words import Rank, Said
 
-LONG_LIST = 32  # items
+LONG_LIST = 32  # items; also of a dict, and of the servers that a tally could name
 T = TypeVar("T")
 
 
@@ -91,7 +91,8 @@ def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, 
         "says": sentences.items,
         "ranks": _ranks(told, first),
     }
-    if tallies := _tallies(reading, quorums or {}, own_words, first):
+    # No picture of many servers draws tallies, each of which would name them all again.
+    if len(reading.servers) < LONG_LIST and (tallies := _tallies(reading, quorums or {}, own_words, first)):
         whole["tallies"] = tallies
     return _json(whole)
 
@@ -141,8 +142,23 @@ def _events(events: list[Event], strings: Table, payloads: Table) -> dict[str, l
         "c": _or_none([event.cause for event in events]),
         "m": _or_none([event.message for event in events]),
         "d": payloads.column(details, [None if detail is None else repr(detail) for detail in details]),
-        "p": payloads.appended(event.patch for event in events),
+        "p": payloads.appended(_short_patches(events)),
     }
+
+
+def _short_patches(events: list[Event]) -> Iterator[list[Any]]:
+    """Yields the patches. A large dict that continues the last one becomes [name, changed items, "merge"]."""
+    last: dict[tuple[Any, str], dict[str, str]] = {}
+    for event in events:
+        patch = list(event.patch)
+        for position, (name, value, *_) in enumerate(patch):
+            if type(value) is dict:
+                known = last.get((event.node, name), {})
+                texts = last[event.node, name] = {key: repr(value[key]) for key in value}  # these tell 1 from True
+                if len(known) >= LONG_LIST and list(value)[:len(known)] == list(known):
+                    changed = {key: value[key] for key in value if texts[key] != known.get(key)}
+                    patch[position] = [name, changed, "merge"]
+        yield patch
 
 
 def _messages(records: list[MessageRecord], strings: Table, payloads: Table) -> dict[str, list[Any]]:

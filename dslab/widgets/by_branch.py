@@ -34,8 +34,13 @@ class ByBranch(OnPage):
     _sent: dict[str, int] = {}  # the versions in the last update
     _opened: dict[str, int] = {}  # and in the opening, which every page has
 
-    def _set_branches(self, branches: list[dict[str, Any]], chunks: dict[str, bytes], words: dict[str, bytes]) -> None:
-        """Sets the traits, and gives a new version to each piece that has changed."""
+    def _set_branches(
+        self, branches: list[dict[str, Any]], chunks: dict[str, bytes], words: dict[str, bytes], travels: bool = True
+    ) -> None:
+        """Sets the traits. If the change `travels`, each piece that has changed gets a new version."""
+        self.chunks, self._words, self.branches = chunks, words, branches
+        if not travels:
+            return
         by_name = {branch["id"]: branch for branch in branches}
         traits: dict[str, dict[str, Any]] = {"branches": by_name, "chunks": chunks, "_words": words}
         pieces = {}
@@ -49,7 +54,6 @@ class ByBranch(OnPage):
         self.__dict__.update(pieces)
         self._pieces = pieces
         self._versions = _list_versions(pieces)
-        self.chunks, self._words, self.branches = chunks, words, branches
 
     def get_state(self, key: Any = None, drop_defaults: bool = False) -> dict[str, Any]:
         """Returns the whole state with all pieces, or an update with those that differ from the last update's."""

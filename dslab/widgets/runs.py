@@ -9,13 +9,13 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from copy import copy
 from functools import cached_property
-from typing import Any
-from weakref import WeakKeyDictionary
+from typing import Any, NamedTuple
 
 from dslab.check.assumptions import HOLDS_WITHOUT, broken_assumption, unforeseen_fault
 from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
 from dslab.check.floods import simulate_until_flood
 from dslab.check.invariants import AFTER_FAULTS, NOT_YET, REACHED, VIOLATED, Verdict, verdicts_on
+from dslab.common.limits import KEPT_RUN_BYTES
 from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, Violation
 from dslab.sim.network import latency_range_us
 from dslab.sim.properties import named_apart
@@ -46,6 +46,7 @@ LONG = 20_000  # events; a longer run gets its words, verdicts and digest only w
 MOST_WAITING = 5_000  # messages under way at once between programs, each of whose events is slow
 _STUBS = ("", "write your answer here")  # what the NotImplementedError of an open exercise says
 KEPT_RUNS = 24  # beyond one for each present branch
+SAMPLED_EVENTS, BYTES_PER_CHARACTER = 200, 6  # to estimate a run's size; measured with Raft
 MOST_BROUGHT = 40  # operations; the chart of a longer history is worked out when somebody looks at it
 RECORDED = "this run was recorded from real processes"
 FLOOD = (f"More than {MOST_WAITING:,} messages are in transit at once. Look for a server that forwards the same "
@@ -129,7 +130,7 @@ class Run:
         trace: what happened. stopped: why the run ended early, or None. error: the exception that ended it.
         looked_at: somebody wants its words and verdicts, however long it is.
         packed: the bytes that were made of it for the browser.
-        shared: how many of its first events another run has too.
+        shared: how many of its first events another run has too, by the key of that run.
     """
 
     def __init__(self, trace: Trace, stopped: str | None, properties: Properties, setup: Setup,
@@ -139,7 +140,7 @@ class Run:
         self._histories: dict[str, Chart] = {}
         self.looked_at = False
         self.packed: dict[tuple[Any, ...], bytes] = {}
-        self.shared: WeakKeyDictionary[Run, int] = WeakKeyDictionary()
+        self.shared: dict[str, int] = {}
         self._reader: Reader | None = None
         self._story: dict[str, list[Any]] | None = None
         self._lanes: dict[str | None, dict[str, Any]] = {}
@@ -157,6 +158,13 @@ class Run:
     @cached_property
     def reading(self) -> Any:
         return read(self.trace)
+
+    @cached_property
+    def size(self) -> int:
+        """Roughly how many bytes it takes in memory, judging by the texts of some of its events and messages."""
+        step = 1 + len(self.trace) // SAMPLED_EVENTS
+        sample = self.reading.events[::step], self.reading.messages[::step]
+        return BYTES_PER_CHARACTER * step * len(repr(sample))
 
     @cached_property
     def survey(self) -> dict[str, Any]:
@@ -294,8 +302,19 @@ class Run:
         return self.__dict__.get("digest")
 
 
+class Shown(NamedTuple):
+    """What the browser gets for a branch. It outlasts the run, which is many times larger."""
+
+    basis: tuple[Any, ...]  # all that it depends on, beginning with the branch
+    description: dict[str, Any]
+    chunk: bytes
+    words: bytes  # of a long run that has been looked at
+    servers: list[str]  # that are drawn
+    size: int
+
+
 class Runs:
-    """Runs schedules of one system and seed, and remembers those of the present branches and the latest others.
+    """Runs schedules of one system and seed, and keeps as many runs as fit into `KEPT_RUN_BYTES`.
 
     Args:
         system, seed: what runs.
@@ -320,7 +339,8 @@ class Runs:
         self.properties = Properties(system, properties)
         self.setup = Setup(system, seed)
         self._kept: dict[str, Run] = {}
-        self._present: set[str] = set()  # keys of the runs that always stay
+        self._present: set[str] = set()  # keys of the runs that are the last to go
+        self._shown: dict[str, Shown] = {}  # by branch
         self._printed = NewlyPrinted()
 
     def watch(self, prop: Callable[..., Any], eventually: bool) -> None:
@@ -344,23 +364,47 @@ class Runs:
 
     def forget(self) -> None:
         """Keeps no run; each is run again when it is needed."""
-        self._kept = {}
+        self._kept, self._shown = {}, {}
 
-    def keep(self, tree: Tree) -> None:
-        """Makes these the present branches, whose runs stay because each click describes them all."""
+    def show(self, tree: Tree, current: Branch, sign: bool) -> dict[str, Shown]:
+        """Makes these the present branches, and returns what the browser gets for them, with digests if `sign`."""
         self._present = {branch.run_key for branch in tree.values()}
-        self._drop_oldest()
+        self._drop_oldest(self._present)
+        self._shown = {name: self._show(branch, tree, sign) for name, branch in tree.items()}
+        # The next click compares its run with one of these.
+        self._drop_oldest({current.run_key, tree.get(current.parent or "", current).run_key})
+        return self._shown
 
-    def _drop_oldest(self) -> None:
+    def _show(self, branch: Branch, tree: Tree, sign: bool) -> Shown:
+        """Describes a branch, unless its run has been dropped and its last description still holds."""
+        parent, watched = tree.get(branch.parent or "", branch), dict(self.properties.own)
+        basis = branch, parent.run_key, watched, self.reader, self.scenario, self.shows_lanes, self.beside
+        known = self._shown.get(branch.id)
+        is_complete = known and (not sign or known.description["digest"] or "long" in known.description)
+        if known and is_complete and known.basis == basis and branch.run_key not in self._kept:
+            return known
+        run = self.of(branch)
+        if sign and not run.long:
+            _ = run.digest
+        description, chunk = self.describe(branch, tree)
+        words = self._with_words(pack_words, branch, self._first(branch, tree)) if run.long and run.looked_at else b""
+        size = len(repr(description)) + len(chunk) + len(words)
+        return Shown(basis, description, chunk, words, run.reading.servers, size)
+
+    def _drop_oldest(self, spared: set[str]) -> None:
+        """Drops the runs that do not fit, except those with these keys. Those of the present branches go last."""
         others = [key for key in self._kept if key not in self._present]
-        for key in others[:-KEPT_RUNS]:
-            del self._kept[key]
+        present = [key for key in self._kept if key in self._present]
+        size = sum(run.size for run in self._kept.values())
+        for key in [*others, *present]:
+            if key not in spared and (size > KEPT_RUN_BYTES or key in others[:-KEPT_RUNS]):
+                size -= self._kept.pop(key).size
 
-    def foresee(self, tree: Tree) -> dict[str, tuple[dict[str, Any], bytes]] | None:
+    def foresee(self, tree: Tree) -> dict[str, Shown] | None:
         """Describes branches that may never be asked for; None if nodes print, which they must do only then."""
         before = dict(self._kept), self._printed
         with captured() as printed:
-            described = {name: self.describe(branch, tree) for name, branch in tree.items()}
+            described = {name: self._show(branch, tree, sign=False) for name, branch in tree.items()}
         if printed.characters:
             self._kept, self._printed = before
             return None
@@ -376,7 +420,9 @@ class Runs:
         known = self._kept.pop(key, None)
         run = self._kept[key] = known or self._run(branch)  # now the newest
         if not known:
-            self._drop_oldest()
+            shown = self._shown.get(branch.id)  # a run that was dropped must not lose its words
+            run.looked_at = bool(shown and shown.words and shown.basis[0].run_key == key)
+            self._drop_oldest({key, *self._present})
         return run
 
     def _run(self, branch: Branch) -> Run:
@@ -470,11 +516,6 @@ class Runs:
                        for actions in (branch.actions, self.scenario))
         return [(to_us(at), verb) for at, verb in done - given]
 
-    def words(self, tree: Tree) -> dict[str, bytes]:
-        """The words of the long branches that have been looked at."""
-        return {name: self._with_words(pack_words, branch, self._first(branch, tree))
-                for name, branch in tree.items() if (run := self.of(branch)).long and run.looked_at}
-
     def whole(self, tree: Tree) -> dict[str, bytes]:
         """The bytes of each branch with its words in them, however long it is."""
         return {name: self._with_words(pack, branch, self._first(branch, tree)) for name, branch in tree.items()}
@@ -483,10 +524,10 @@ class Runs:
         parent = tree.get(branch.parent or "")
         if not parent:
             return 0
-        run, parents_run = self.of(branch), self.of(parent)
-        if parents_run not in run.shared:
-            run.shared[parents_run] = shared_prefix(run.reading, parents_run.reading)
-        return run.shared[parents_run]
+        run = self.of(branch)
+        if parent.run_key not in run.shared:
+            run.shared[parent.run_key] = shared_prefix(run.reading, self.of(parent).reading)
+        return run.shared[parent.run_key]
 
     def _with_words(self, packer: Callable[..., bytes], branch: Branch, first: int) -> bytes:
         run, key = self.of(branch), (first, packer, branch.id, branch.parent, repr(branch.cause))

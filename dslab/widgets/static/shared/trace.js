@@ -33,6 +33,11 @@ export function decodeChunk(bytes) {
   const m = raw.m;
   const fields = m.p.map(payload);
   for (const [k, name, earlier] of m.l ?? []) fields[k] = { ...fields[k], [name]: fields[earlier][name].concat(fields[k][name]) };
+  const dicts = new Map();      // the last one of each node and attribute; see `_short_patches` in view/pack.py
+  e.p.forEach((index, i) => payload(index)?.forEach((change) => {
+    if (change[2] === "merge") change.splice(1, 2, { ...dicts.get(`${e.n[i]} ${change[0]}`), ...change[1] });
+    if (typeof change[1] === "object" && change[1] && !Array.isArray(change[1])) dicts.set(`${e.n[i]} ${change[0]}`, change[1]);
+  }));
   return {
     first: raw.first,
     firstMessage: raw.m0,
