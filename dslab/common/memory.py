@@ -44,6 +44,16 @@ def why_no_room(what: str, needed: int) -> str:
     return f"{what} needs {needed / 1e9:g} GB of free memory; close some programs and other notebooks, and try again"
 
 
+def resident_bytes(pid: int) -> int:
+    """Return how much memory a process occupies, or 0 if it has ended or nothing tells. Swapped memory is left out."""
+    if sys.platform != "emscripten":
+        with suppress(Exception):  # psutil may be missing, and each system refuses in its own way
+            import psutil
+
+            return int(psutil.Process(pid).memory_info().rss)
+    return 0
+
+
 def _free_on_machine() -> int:
     try:
         import psutil

@@ -1,4 +1,4 @@
-"""Stops a handler that never returns.
+"""Stops a handler that never returns, or a check that keeps allocating.
 
 One thread for the whole process looks once a second at the simulations that are running. It changes nothing about a
 run that ends. A browser has no threads, so there a signal calls `tick`.
@@ -20,6 +20,7 @@ import sys
 import threading
 from collections.abc import Callable, Iterator
 from functools import partial
+from time import monotonic
 from types import FrameType
 from typing import Any
 
@@ -28,6 +29,10 @@ from .endless import LoopFinder
 from .frames import callers, source_line
 
 HANDLER_SECONDS = 5
+
+
+class MemoryExceeded(BaseException):
+    """Raised in a watched thread whose entry in `memory_tests` says so. No judge catches it, so none tries again."""
 
 
 class HandlerTimeout(BaseException):
@@ -51,6 +56,7 @@ class HandlerTimeout(BaseException):
 
 _running: dict[int, list[Any]] = {}       # thread -> [simulation, entry seen last, how often]
 _finders: dict[int, LoopFinder] = {}      # by thread
+memory_tests: dict[int, Callable[[], bool]] = {}      # by thread
 _lock = threading.Lock()
 _wake = threading.Event()
 _thread: threading.Thread | None = None
@@ -60,7 +66,7 @@ _WAKES = getattr(signal, "SIGURG", None) if hasattr(signal, "pthread_kill") else
 
 @contextlib.contextmanager
 def watched(simulation: Any) -> Iterator[None]:
-    """Watches the simulation that the current thread is about to run."""
+    """Watches the simulation that the current thread is about to run. With None, only memory is watched."""
     me = threading.get_ident()
     before = _running.get(me)
     if _WAKES and me == threading.main_thread().ident and signal.getsignal(_WAKES) is signal.SIG_DFL:
@@ -70,7 +76,7 @@ def watched(simulation: Any) -> Iterator[None]:
         _start_thread()
     _wake.set()
     try:
-        with hooks:
+        with contextlib.nullcontext() if simulation is None else hooks:
             yield
     finally:
         if finder := _finders.pop(me, None):
@@ -115,7 +121,7 @@ def _woken(_: int, frame: FrameType | None) -> None:
 
 def _count(watch: list[Any], find_frame: Callable[[], FrameType | None]) -> int:
     """Looks once more, and says how many seconds the present handler has taken."""
-    entry = watch[0].handling
+    entry = None if watch[0] is None else watch[0].handling
     is_busy = entry is not None and entry is watch[1] and not is_at_prompt(find_frame())
     watch[1:] = entry, watch[2] + 1 if is_busy else 0
     return int(watch[2])
@@ -165,7 +171,13 @@ def _watch() -> None:
         _wake.wait()
         _wake.clear()
         while _running:
-            threading.Event().wait(1)
+            next_second = monotonic() + 1
+            while monotonic() < next_second:
+                threading.Event().wait(0.02)        # memory can fill up within a second
+                for thread, is_exceeded in list(memory_tests.items()):
+                    if is_exceeded() and thread in _running:
+                        error = ctypes.py_object(MemoryExceeded)
+                        ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), error)
             with _lock:
                 for thread, watch in _running.items():
                     _interrupt(thread, _count(watch, partial(_frame_of, thread)) - HANDLER_SECONDS)

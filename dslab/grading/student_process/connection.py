@@ -21,11 +21,11 @@ from dslab.check.exercises.attribute_advice import MAX_ADVICE
 from dslab.check.exercises.error_text import AnswerLine
 from dslab.check.exercises.modules import Modules
 from dslab.common.limits import ANSWER_MEMORY
+from dslab.common.memory import resident_bytes
 from dslab.grading.student_process import wire_format
 from dslab.grading.student_process.channel import Channel, ClosedError
 from dslab.grading.student_process.given_classes import CELLS, GivenClasses
 from dslab.grading.student_process.idle_events import Idle
-from dslab.grading.student_process.process_size import resident_bytes
 from dslab.sim import errors as sim_errors
 from dslab.sim.properties import World
 

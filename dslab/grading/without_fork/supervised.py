@@ -22,8 +22,8 @@ import psutil
 
 from dslab.common.child_processes import end_with_input, start_module
 from dslab.common.limits import ANSWER_MEMORY, ANSWER_SECONDS
+from dslab.common.memory import resident_bytes
 from dslab.grading.reading.hand_in_file import HandInError
-from dslab.grading.student_process.process_size import resident_bytes
 from dslab.grading.without_fork.in_process import Job, Notes, run_in_process
 from dslab.marks.assignment import Cell
 

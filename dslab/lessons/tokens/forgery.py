@@ -15,6 +15,7 @@ from dslab.services import tokens
 from dslab.services.tokens.keys import Key
 from dslab.view.words import UNANSWERED
 from dslab.widgets.charts.chart import Chart
+from dslab.widgets.checks.containment import contained
 from dslab.widgets.checks.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
@@ -123,7 +124,8 @@ def judge(name: str, forge: Callable[..., Any], *, users: Iterable[str] = ("Eve"
         key = tokens.new_key("login", "EdDSA")
         token, public_key = log_in(user, audience="bank", key=key), tokens.public(key)
         for bank in CHECKS:
-            made = call_answer(forge, (bank, token, public_key))
+            with contained(name):
+                made = call_answer(forge, (bank, token, public_key))
             if isinstance(made, Raised) and isinstance(made.error, NotImplementedError):
                 show_outcome(name, not_answered(name, minutes, stub_used(made.error, forge)))
                 return

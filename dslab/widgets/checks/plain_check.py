@@ -26,6 +26,7 @@ from dslab.sim import DslabError
 from dslab.widgets.progress.answers import last_run
 from dslab.widgets.progress.show import held_outcomes, refuse_failed_answer, show_outcome
 
+from .containment import contained
 from .report import open_failure
 
 
@@ -45,7 +46,7 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[Callab
     """
     refuse_failed_answer(name)
     try:
-        with in_check() as replies, held_outcomes() as outcomes:
+        with contained(name), in_check() as replies, held_outcomes() as outcomes:
             try:
                 yield partial(_may_end_in, name)
             except Exception as error:

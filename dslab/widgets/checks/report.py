@@ -27,6 +27,7 @@ from dslab.sim import DslabError
 from dslab.widgets.notebook.shell import notebook_shell, request_of_person, show_after_cell
 from dslab.widgets.progress.show import follow_answer, refuse_failed_answer, show_outcome
 
+from .containment import contained
 from .hints import add_hint, latest_lab
 
 if TYPE_CHECKING:
@@ -45,11 +46,12 @@ def reporting(check: Callable[Arguments, CheckOutcome]) -> Callable[Arguments, N
         answer = present[1] if len(present) > 1 else options.get("answer", options.get("store"))
         run_check = partial(check, *present, **options)
         is_in_notebook = notebook_shell() is not None and not is_in_grader()
-        try:
-            outcome = judge_unless_borrowed(name, answer, run_check) if is_in_notebook else run_check()
-        except CheckFailed as failed:
-            open_failure(failed, name, answer)
-            raise
+        with contained(name):
+            try:
+                outcome = judge_unless_borrowed(name, answer, run_check) if is_in_notebook else run_check()
+            except CheckFailed as failed:
+                open_failure(failed, name, answer)
+                raise
         show_outcome(name, outcome)
 
     plain = [one.replace(annotation=one.empty) for one in inspect.signature(check).parameters.values()]
