@@ -146,7 +146,7 @@ def test_merging_an_edition_is_not_called_an_edit(course, had_record, corrected,
 
     source = course / "source/01_small_sum.py"
     first = source.read_text("utf-8")
-    adapted = first.replace("# # Sums", "# # Our sums") + '\n# %% [markdown] name="sum-own"\n# Ours.\n'
+    adapted = first.replace("**one** result", "our result") + '\n# %% [markdown] name="sum-own"\n# Ours.\n'
     git("init", "-b", "own")
     commit(first, had_record)
     git("checkout", "-b", "edition")
