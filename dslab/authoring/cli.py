@@ -7,6 +7,8 @@ import hashlib
 import re
 import sys
 from contextlib import suppress
+from contextvars import copy_context
+from dataclasses import replace
 from pathlib import Path
 
 import nbformat
@@ -20,19 +22,22 @@ from dslab.authoring.edits import digests_of, find_edit, keep_copy, last_built, 
 from dslab.authoring.execute import ExecutionError, Labs, execute
 from dslab.authoring.figures.files import renew_figures
 from dslab.authoring.folders import LESSON, NOTEBOOKS, OPENING, folder_of, notebook_name, notebook_place
-from dslab.authoring.generated import record_numbers, renew_files, showing_contents, stale_sources
+from dslab.authoring.generated import record_numbers, renew_files, showing_contents
+from dslab.authoring.last_build import LAST_BUILD, LastBuild
 from dslab.authoring.lint.conditions import condition_mistakes
 from dslab.authoring.lint.names import breaches
 from dslab.authoring.lint.omissions import warnings_of
+from dslab.authoring.lint.stale import stale_sources
 from dslab.authoring.lint.style import advice, time_mistakes
 from dslab.authoring.mark_changes import mark_warnings
 from dslab.authoring.new_part import hidden_check_warnings, write_new_part
-from dslab.authoring.notebooks import instructor_notebook, student_notebook
+from dslab.authoring.notebooks import SKIP_TAG, instructor_notebook, student_notebook
 from dslab.authoring.outline import OUTLINE
 from dslab.authoring.parts import parts_of
 from dslab.authoring.proofs import error_place, judged_mutants, prove, unprovable
 from dslab.authoring.quotations import stale_quotations
 from dslab.authoring.replies import record_replies
+from dslab.authoring.reuse import Reuse, cells_needed, notebook_parts, running
 from dslab.authoring.review import review_warnings
 from dslab.authoring.schedule import schedule_warnings
 from dslab.authoring.source import read_source, recall_warnings, with_text_cells_named
@@ -53,13 +58,13 @@ _JUDGE = re.compile(r"\b(?:judge_\w+|verify)\(")
 def _parser() -> Parser:
     parser = Parser(prog="python -m dslab build", description=__doc__)
     parser.add_argument(
-        "names", nargs="*", metavar="NAME", help="a section such as 02-consensus, or a workshop (default: all)"
+        "names", nargs="*", metavar="NAME", help="a section such as 02-consensus, a part or a workshop (default: all)"
     )
     what = parser.add_mutually_exclusive_group()
     what.add_argument(
         "--check",
         action="store_true",
-        help="compare with the committed notebooks and verify every exercise, without writing anything",
+        help="compare the committed notebooks, or one part such as 2.3, and verify the exercises; write nothing",
     )
     what.add_argument(
         "--instructor",
@@ -70,7 +75,7 @@ def _parser() -> Parser:
     what.add_argument(
         "--changed",
         action="store_true",
-        help="build only the notebooks whose cells have changed, and those that show the course's contents",
+        help="run only what has changed since the last build in this folder, and reuse the other outputs",
     )
     what.add_argument(
         "--new-part",
@@ -110,7 +115,7 @@ def _paths(folder: Path, names: list[str]) -> list[Path]:
     by_name = {notebook_name(path): path for path in sources + course.unlisted}  # a draft can be tried by its name
     chosen = []
     for name in names:
-        key = notebook_name(Path(name))
+        key = next((part.section for part in course.parts.values() if part.number == name), notebook_name(Path(name)))
         if key not in by_name and key in course.parts:
             key = course.parts[key].section
         if key not in by_name and key in (*course.all_parts, *map(notebook_name, course.omitted)):
@@ -121,10 +126,14 @@ def _paths(folder: Path, names: list[str]) -> list[Path]:
     return chosen or sources
 
 
-def _executed(source: Source, folder: Path, labs: Labs | None = None) -> NotebookNode:
+def _executed(source: Source, folder: Path, labs: Labs, only: list[NotebookNode] | None) -> NotebookNode:
     notebook = student_notebook(source)
+    for code_cell in running(notebook.cells):
+        if only is not None and code_cell not in only:
+            code_cell.metadata.setdefault("tags", []).append(SKIP_TAG)
     try:
-        execute(notebook, folder, labs=labs)
+        if running(notebook.cells):
+            execute(notebook, folder, labs=labs)
     except ExecutionError as error:
         cell = next(cell for cell in source.cells if cell.name == error.cell)
         place = error_place(source, cell.name, error.traceback)
@@ -205,24 +214,30 @@ def list_notebooks(folder: Path = NOTEBOOKS) -> str:
     )
 
 
-def _check(source: Source, committed: Path, all_mutants: bool) -> list[str]:
-    """What is wrong with a committed notebook and its exercises."""
+def _check(source: Source, committed: Path, all_mutants: bool, checked: Source) -> list[str]:
+    """What is wrong with a committed notebook and its exercises. `checked` is the source, or one part of it."""
     build = command_line(f"build {source.name}")
     remedy = f'run "{build}" and commit the result'
     if not committed.parent.is_dir():
         return [f"{committed.name} is missing: {remedy}"]
     labs: Labs = {}
-    fresh = _executed(source, committed.parent, labs)
+    part = None if checked is source else checked.parts[-1][0].name
+    only = cells_needed(notebook_parts(source, student_notebook(source)), part) if part else None
+    fresh = _executed(source, committed.parent, labs, only)
     problems = list(condition_mistakes(source, labs))
     try:
-        difference = first_difference(nbformat.read(committed, as_version=4), fresh)
+        stored, built = nbformat.read(committed, as_version=4), NotebookNode(fresh)
+        if part:
+            for notebook in (stored, built):
+                notebook.cells = notebook_parts(source, notebook)[part]
+        difference = first_difference(stored, built)
         if difference is not None:
             problems.append(f"{committed.name} does not match its source: {difference}; {remedy}")
     except FileNotFoundError:
         problems.append(f"{committed.name} is missing: {remedy}")
     except (ValueError, AttributeError, nbformat.ValidationError):
         problems.append(f"{committed.name} is not a valid notebook: {remedy}")
-    unproved = prove(source, fresh, beside=files_beside(source), all_mutants=all_mutants)
+    unproved = prove(checked, fresh, section=source, beside=files_beside(source), all_mutants=all_mutants)
     return problems + [f"{source.path.name}: {problem}" for problem in unproved]
 
 
@@ -256,11 +271,14 @@ def _do(path: Path, options: argparse.Namespace) -> bool:
     for sentence in (warning for part in parts for warning in hidden_check_warnings(part)):
         print(f"warning: {sentence}", file=sys.stderr)
     if options.check:
-        problems = _check(source, handout, options.all_mutants)
+        part = next((part for part in parts if part.folder and part.folder == options.part), None)
+        checked = replace(source, cells=(*part.opening, *part.cells)) if part else source
+        problems = _check(source, handout, options.all_mutants, checked)
         for problem in problems:
             print(problem, file=sys.stderr)
         if not problems:
-            print(f"{source.name}: matches its source; {_proved(source, options.all_mutants)}")
+            scope = f"only part {part.number} was checked, and it " if part else ""
+            print(f"{source.name}: {scope}matches its source; {_proved(checked, options.all_mutants)}")
         return not problems
     handout.parent.mkdir(exist_ok=True)
     if recorded := record_replies(source):
@@ -269,12 +287,14 @@ def _do(path: Path, options: argparse.Namespace) -> bool:
         with suppress(BuildError):  # another source's mistake is reported when that source is built
             renew_files(options.notebooks.resolve(), write=True)
     labs: Labs = {}
-    notebook = _executed(source, handout.parent, labs)
+    reuse = Reuse(source)
+    notebook = reuse.execute(lambda only: _executed(source, handout.parent, labs, only))
     for sentence in [*condition_mistakes(source, labs), *time_mistakes(source, notebook)]:
         print(f"warning: {sentence}", file=sys.stderr)
     for sentence in grading_warnings(source) if may_be_ungradable(source) else ():
         print(f"warning: {source.name}: {sentence}", file=sys.stderr)
     print(f"{handout}: {_write(source, notebook, options.notebooks.resolve())}")
+    reuse.record()
     return True
 
 
@@ -300,7 +320,9 @@ def _renew_contents(course: Course, options: argparse.Namespace) -> tuple[list[P
             print(f'{course.folder / name} is out of date: run "{command_line("build")}" and commit the result',
                   file=sys.stderr)
         return [], not outdated
-    if options.changed or COURSE_DATA in outdated:
+    if options.changed:
+        return [path for path in course.sources if not Reuse(read_source(path, course)).is_current()], True
+    if COURSE_DATA in outdated:
         return [*stale_sources(course), *showing_contents(course)], True
     return showing_contents(course) if OUTLINE in outdated else [], True
 
@@ -315,10 +337,10 @@ def _name_text_cells(sources: list[Path]) -> None:
                 print(f"{path}: added names to the new text cells; reload the file if it is open")
 
 
-def _renew_figures(sources: list[Path], check: bool) -> bool:
-    """Draw the worked runs of these sections again. Return whether all is well."""
+def _renew_figures(sources: list[Path], check: bool, part: Path | None = None) -> bool:
+    """Draw the worked runs of these sections again, or only those of one part. Return whether all is well."""
     folders = [lesson.parent for source in sources for lesson in sorted(source.glob(f"[!._]*/{LESSON}"))]
-    outdated = [path for folder in folders for path in renew_figures(folder, write=not check)]
+    outdated = [path for folder in ([part] if part else folders) for path in renew_figures(folder, write=not check)]
     for path in outdated:
         if check:
             print(f'{path} is out of date: run "{command_line("build")}" and commit the result', file=sys.stderr)
@@ -330,13 +352,17 @@ def _renew_figures(sources: list[Path], check: bool) -> bool:
 def _prepare(options: argparse.Namespace) -> tuple[list[Path], bool]:
     """Renew the contents. Return the sources to build, and whether all is well."""
     paths = _paths(options.notebooks, options.names)
+    if not options.check and options.instructor is None:
+        LAST_BUILD.set(LastBuild(options.notebooks, reuse=options.changed))
     if not options.check:
         _name_text_cells([*dict.fromkeys(_paths(options.notebooks, []) + paths)])
     if options.instructor is not None:
         return paths, True
-    drawn = _renew_figures(paths, options.check)
     course = read_course(options.notebooks)
-    dependent, good = _renew_contents(course, options)
+    named = (part.path for part in course.parts.values() if options.names in ([part.name], [part.number]))
+    options.part = next(named, None) if options.check and paths[0].is_dir() else None
+    drawn = _renew_figures(paths, options.check, options.part)
+    dependent, good = ([], True) if options.part else _renew_contents(course, options)
     if options.changed and not options.names:
         paths = []
     return list(dict.fromkeys([*paths, *dependent])), good and drawn
@@ -353,7 +379,7 @@ def main(argv: list[str] | None = None) -> int:
     if options.all_mutants and not options.check:
         _parser().error("--all-mutants needs --check")
     try:
-        return _build(options)
+        return copy_context().run(_build, options)  # so that LAST_BUILD ends with this build
     except OutputError as error:
         print(error, file=sys.stderr)
         return 2

@@ -8,9 +8,7 @@ from pathlib import Path
 
 from dslab.authoring.course import Course
 from dslab.authoring.edits import find_edit, keep_copy, last_built, record_built, write_built
-from dslab.authoring.folders import notebook_name
 from dslab.authoring.glossary import GLOSSARY, glossary_of
-from dslab.authoring.lint.stale import stale_in
 from dslab.authoring.originals import originals_of
 from dslab.authoring.outline import course_data_of, notes_of, outline_of
 from dslab.authoring.questions import problems_of
@@ -75,9 +73,3 @@ def showing_contents(course: Course) -> list[Path]:
         return any(cell.kind == "code" and _SHOWS_CONTENTS.search(cell.text) for cell in cells)
 
     return [path for path in course.sources if shows(path)]
-
-
-def stale_sources(course: Course) -> list[Path]:
-    """Return the sources whose built notebooks have other cells."""
-    stale = stale_in(course.folder)
-    return [path for path in course.sources if notebook_name(path) in stale]

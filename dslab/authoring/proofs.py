@@ -270,6 +270,7 @@ def prove(
     source: Source,
     student: NotebookNode,
     *,
+    section: Source | None = None,
     beside: Beside = NOTHING,
     all_mutants: bool = False,
     workers: int = 2,
@@ -279,12 +280,13 @@ def prove(
 
     Args:
         student: the handout, executed.
+        section: the whole source, if `source` is only a part. An answer may leak into any other part.
         beside: the files beside it.
         all_mutants: judge every mutant, also of exercises with a real service.
         workers: processes that run them.
         timeout: seconds that an answer may use in one cell.
     """
-    problems = [*leaks(source, student, beside), *problem_flaws(source)]
+    problems = [*leaks(section or source, student, beside), *problem_flaws(source)]
     if not source.exercises:
         return problems
     problems += unkind_checks(source, student)

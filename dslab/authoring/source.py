@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from functools import lru_cache
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -17,6 +16,7 @@ from dslab.authoring.build_titles import with_build_title
 from dslab.authoring.cells import BuildError, Source, SourceCell, raise_together, short_name
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import LESSON, OPENING, folder_of, is_workshop, notebook_name
+from dslab.authoring.last_build import remembered
 from dslab.authoring.lint.leaked_secrets import OFF, refuse_deleted_header, refuse_ignored_headers, refuse_near_headers
 from dslab.authoring.lint.omissions import without_dead_links, without_unneeded_cells
 from dslab.authoring.lint.rules import check_header, mistakes_in
@@ -97,7 +97,7 @@ def _with_exercises(cells: list[SourceCell]) -> tuple[SourceCell, ...]:
     )
 
 
-@lru_cache(maxsize=512)
+@remembered
 def _parse_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
     refuse_near_headers(path, text)
     try:
@@ -143,7 +143,7 @@ def _checked(path: Path, cells: list[SourceCell]) -> Source:
     return source
 
 
-@lru_cache(maxsize=512)
+@remembered
 def parse_source(path: Path, text: str) -> Source:
     """The source in `text`, after every rule was checked.
 
@@ -158,7 +158,7 @@ def parse_source(path: Path, text: str) -> Source:
     return _checked(path, list(_parse_cells(path, text)))
 
 
-@lru_cache(maxsize=128)
+@remembered
 def _join(section: Path, files: tuple[tuple[Path, str], ...]) -> Source:
     if not _SECTION.fullmatch(f"{section.name}.py"):
         raise BuildError(section, 1, "a section folder must be named NN_slug, as in 02_consensus: rename it")

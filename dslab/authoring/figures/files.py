@@ -9,10 +9,19 @@ from pathlib import Path
 
 from dslab.authoring.cells import BuildError
 from dslab.authoring.edits import write_built
+from dslab.authoring.last_build import remembered
 
 from .drawing import SIGNATURE, draw
 
 SCRIPT = "figures.py"
+_USES_OTHER_FILES = re.compile(rb"(?m)^\s*(?:from|import) (?!dslab|typing)|\bopen\(")
+
+
+def _draw_all(script: Path, _code: bytes) -> dict[str, str]:
+    runs = runpy.run_path(str(script)).get("FIGURES")
+    if not isinstance(runs, dict):
+        raise ValueError('the file does not define any figures: end it with FIGURES = {"name": run}')
+    return {f"{name}.svg": draw(run) for name, run in runs.items()}
 
 
 def renew_figures(folder: Path, *, write: bool = True) -> list[Path]:
@@ -25,10 +34,8 @@ def renew_figures(folder: Path, *, write: bool = True) -> list[Path]:
     if not script.is_file() or b"dslab.authoring.figures" not in script.read_bytes():
         return []  # a lecturer may have another tool of this name
     try:
-        runs = runpy.run_path(str(script)).get("FIGURES")
-        if not isinstance(runs, dict):
-            raise ValueError('the file does not define any figures: end it with FIGURES = {"name": run}')
-        drawings = {f"{name}.svg": draw(run) for name, run in runs.items()}
+        code = script.read_bytes()
+        drawings = _draw_all(script, code) if _USES_OTHER_FILES.search(code) else remembered(_draw_all)(script, code)
     except Exception as error:
         lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(script)]
         line = lines[-1] if lines else getattr(error, "lineno", None)

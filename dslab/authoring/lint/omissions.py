@@ -76,9 +76,10 @@ def without_unneeded_cells(source: Source, course: Course) -> Source:
     Raises:
         BuildError: one of them does not exist.
     """
-    known = [*course.all_parts, *map(_name_in_needs, course.sources + course.omitted)]
-    if not course.settings.values:  # without a course.toml, nothing is omitted
+    has_needs = any("needs" in cell.keys or "needs_any" in cell.keys for cell in source.cells)
+    if not has_needs or not course.settings.values:  # without a course.toml, nothing is omitted
         return source
+    known = [*course.all_parts, *map(_name_in_needs, course.sources + course.omitted)]
     required, cells = _required(course), []
     for cell in source.cells:
         needs, needs_any = cell.keys.get("needs", []), cell.keys.get("needs_any", [])

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from dslab.authoring.cells import Source
-from dslab.authoring.course import read_course
+from dslab.authoring.course import Course, read_course
 from dslab.authoring.edits import find_edit, last_built
 from dslab.authoring.folders import notebook_place
 from dslab.authoring.notebooks import is_locked, is_prediction, student_notebook
@@ -44,22 +44,18 @@ def _reason(folder: Path, source: Source) -> str | None:
         return "has changed since it was built"
 
 
-def _reasons(folder: Path) -> dict[str, str]:
-    course = read_course(folder)
-    sources = (read_source(path, course) for path in course.sources)
-    return {source.name: reason for source in sources if (reason := _reason(folder, source))}
-
-
-def stale_in(folder: Path) -> list[str]:
-    """Name the course's notebooks that are missing, unreadable, or not what their sources give."""
-    return list(_reasons(folder))
+def stale_sources(course: Course) -> list[Path]:
+    """Return the sources whose notebooks are missing, unreadable, or not what those sources give."""
+    return [path for path in course.sources if _reason(course.folder, read_source(path, course))]
 
 
 def why_stale(folder: Path) -> str | None:
     """Say which notebooks were edited or are older than their sources, and what to do; None if all are current."""
     names: dict[str, list[str]] = {}
-    for name, reason in _reasons(folder).items():
-        names.setdefault(reason, []).append(name)
+    course = read_course(folder)
+    for source in (read_source(path, course) for path in course.sources):
+        if reason := _reason(folder, source):
+            names.setdefault(reason, []).append(source.name)
     build = command_line("build")
     return "\n".join(f"{', '.join(group)}: the notebook {reason}; run `{build} {' '.join(group)}` first"
                      for reason, group in names.items()) or None
