@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from dslab.check.consistency.edn import Edn
+from dslab.check.consistency.edn import DEEPEST, Edn
 from dslab.check.consistency.events import read_events
 from dslab.check.consistency.formats import FORMATS, read_history
 from dslab.check.consistency.history import HistoryError, check_history
@@ -21,6 +21,20 @@ from dslab.check.consistency.history import HistoryError, check_history
 ])
 def test_edn(text, value):
     assert Edn(text).value() == value
+
+
+def test_the_deepest_vector_may_hold_blanks_but_no_atom():
+    assert Edn("[" * DEEPEST + " , " + "]" * DEEPEST).value()
+    with pytest.raises(HistoryError, match=r"^line 2: .* nested"):
+        Edn("[" * DEEPEST + "\n1" + "]" * DEEPEST).value()
+
+
+def test_lines_of_a_log_that_repeat_a_value_each_keep_it_and_their_number():
+    text = "0 :invoke :write [true 1]\n0 :ok :write [true 1]\n0 :invoke :read\n0 :ok :read [true 1]\n"
+    events = read_events(text)
+    assert [event.value for event in events] == [["true", 1], ["true", 1], None, ["true", 1]]
+    with pytest.raises(HistoryError, match=r"^line 5: "):
+        read_events(text + "0 :invoke :write [true 1")
 
 
 @pytest.mark.parametrize("blanks", range(6))

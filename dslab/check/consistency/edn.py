@@ -26,8 +26,9 @@ TEXT = re.compile(r'"([^"\\]*(?:\\.[^"\\]*)*)"', re.DOTALL)
 ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
 INTEGER = re.compile(r"[+-]?\d+N?")
 DECIMAL = re.compile(r"[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?")
-# Whole atoms in a row, with the blanks between them. A row is too short to hold a number that must be refused.
-ATOMS = re.compile(rf"""[^;()\[\]{{}}"#^]{{1,{LONGEST}}}(?:(?=[()\[\]{{}}"])|(?<=[\s,]))""")
+# Whole atoms in a row, if any, and the bracket or quote after them, if any. A row is too short to hold a number that
+# must be refused.
+ROW = re.compile(rf"""([^;()\[\]{{}}"#^]{{0,{LONGEST}}})(?:(?=([()\[\]{{}}"]))|(?<=[\s,]))|""")
 ENDS = {"(": ")", "[": "]", "{": "}", "#{": "}"}
 WORDS: dict[str, Any] = {"nil": None, "true": True, "false": False}
 ESCAPES = {"n": "\n", "t": "\t", "r": "\r"}
@@ -88,12 +89,12 @@ class Edn:
         self.place += len(opening)
         return ENDS[opening]
 
-    def value(self) -> Any:
-        """The next value."""
+    def value(self, opening: str | None = None) -> Any:
+        """The next value. A caller that is already at its first character can pass what `opens` would return."""
         self.depth += 1
         if self.depth > DEEPEST:
             raise self.error(f"brackets or tags are nested more than {DEEPEST} deep")
-        opening = self.opens()
+        opening = opening or self.opens()
         if opening in ENDS:
             value = self._collection(opening)
         elif opening is None:
@@ -112,7 +113,8 @@ class Edn:
         if found is None:
             raise self.error('a string has no closing "')
         self.place = found.end()
-        return ESCAPE.sub(_unescaped, found[1])
+        content = found[1]
+        return ESCAPE.sub(_unescaped, content) if "\\" in content else content
 
     def _collection(self, opening: str) -> Any:
         start = self.place
@@ -121,13 +123,20 @@ class Edn:
         items: list[Any] = []
         while True:
             # Most of a history is atoms, and `split` separates them several times faster than a match for each.
-            row = ATOMS.match(self.text, self.place)
-            if row and self.depth < DEEPEST:
-                items += map(_atom, row[0].replace(",", " ").split())
+            row = ROW.match(self.text, self.place)
+            assert row is not None        # it matches nothing too
+            atoms, sign = row.groups()
+            if atoms and self.depth == DEEPEST:                    # `value` must refuse them
+                sign = None
+            elif atoms:
+                items += map(_atom, atoms.replace(",", " ").split())
                 self.place = row.end()
-            if self._leaves(end):
+            if sign == end:
+                self.place += 1
                 break
-            items.append(self.value())
+            if sign is None and self._leaves(end):
+                break
+            items.append(self.value(sign))
         if opening == "#{":
             return frozenset([hashable(item) for item in items])
         if opening != "{":
@@ -166,7 +175,7 @@ class Edn:
 @lru_cache(maxsize=1024)    # a history repeats a few keywords and small numbers on every line
 def _atom(token: str) -> Any:
     """Returns the value of a number, a keyword, a character or a symbol."""
-    if INTEGER.fullmatch(token):
+    if token.isdecimal() or INTEGER.fullmatch(token):      # the first test is faster, and every time or index is new
         return int(token.rstrip("N"))
     if token.startswith(":"):
         return token[1:]

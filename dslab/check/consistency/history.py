@@ -268,7 +268,10 @@ def hashable(value: Any) -> Any:
     if type(value) in SIMPLE:
         return value
     if isinstance(value, (list, tuple)):
-        return tuple([item if type(item) in SIMPLE else hashable(item) for item in value])
+        for item in value:
+            if type(item) not in SIMPLE:
+                return tuple(map(hashable, value))
+        return tuple(value)
     if isinstance(value, Mapping):
         return tuple(sorted([(hashable(k), hashable(v)) for k, v in value.items()], key=repr))
     if isinstance(value, (set, frozenset)):

@@ -75,6 +75,8 @@ def _lines(text: str) -> Iterator[tuple[int, Any]]:
     lines = text.split("\n")
     logged = any("jepsen.util" in line for line in lines)
     found, strange = False, 0
+    # Many lines repeat a value, so each text is read once. Their events share the value, which nobody may change.
+    values: dict[str | None, Any] = {None: None, "": None}
     for number, line in enumerate(lines, start=1):
         start = LOGGER.search(line) if logged else None
         event = EVENT.match(line.strip() if start is None else line[start.end():]) if start or not logged else None
@@ -82,9 +84,10 @@ def _lines(text: str) -> Iterator[tuple[int, Any]]:
             strange = strange or (number if line.strip() and not logged else 0)
             continue
         found = True
-        process, kind, do, value = event.groups()
-        yield number, {"process": process, "type": kind, "f": do,
-                       "value": Edn(value, number).value() if value else None}
+        process, kind, do, written = event.groups()
+        if written not in values:
+            values[written] = Edn(written, number).value()
+        yield number, {"process": process, "type": kind, "f": do, "value": values[written]}
     if not found:
         raise HistoryError(f"line 1: the log contains no events: {HELP}")
     if strange:

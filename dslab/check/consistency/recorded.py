@@ -45,23 +45,31 @@ def format_of(found: Recording, model: str) -> str:
         return named
     values = [event.value for event in found.events if isinstance(event.value, list)]
     if plain != "multi-register" and any(map(_parts, values)):
-        parts = (part for value in values for part in _parts(value))
-        lists = any(part[0] == "append" or part[0] in READS and isinstance(part[-1], (list, tuple)) for part in parts)
-        return "elle-append" if lists else "elle-register"
+        for value in values:
+            for do, last in _parts(value):
+                if do == "append" or do in READS and isinstance(last, (list, tuple)):
+                    return "elle-append"
+        return "elle-register"
     texts = bool(found.events) and all(event.do in ("get", "put", "append") and event.key is not None
                                        for event in found.events)
     return "porcupine-kv" if texts else "knossos"
 
 
 def _parts(value: Any) -> Sequence[Any]:
-    """The reads and writes of a transaction; nothing of anything else."""
+    """Returns what each part of a transaction does and its last item, or nothing if the value is no transaction."""
     if not isinstance(value, (list, tuple)) or not value:
         return ()
     if len(value) == 2 and not isinstance(value[0], (list, tuple)):      # [key transaction], of independent keys
         return _parts(value[1])
-    good = all(isinstance(part, (list, tuple)) and len(part) in (2, 3) and isinstance(part[0], str)
-               and part[0].lstrip(":") in PARTS for part in value)
-    return [(part[0].lstrip(":"), *part[1:]) for part in value] if good else ()
+    parts = []
+    for part in value:
+        if not isinstance(part, (list, tuple)) or len(part) not in (2, 3) or not isinstance(part[0], str):
+            return ()
+        do = part[0].lstrip(":")
+        if do not in PARTS:
+            return ()
+        parts.append((do, part[-1]))
+    return parts
 
 
 def judged(found: Recording, operations: Sequence[Operation], form: str, model: str, consistency: str | None = None,

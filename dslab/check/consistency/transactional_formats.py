@@ -46,12 +46,12 @@ def _transaction(event: Event) -> tuple[str, Any]:
     value = event.value
     if value is not None and not isinstance(value, (list, tuple)):
         raise HistoryError(f"line {event.line}: a transaction must be a list of [f key value], not {str(value)[:60]}")
-    return "txn", [[_plain(part[0]), *part[1:]] if isinstance(part, (list, tuple)) and part else part
-                   for part in value or []]
-
-
-def _plain(name: Any) -> Any:
-    return name.lstrip(":") if isinstance(name, str) else name
+    parts = []
+    for part in value or []:
+        if isinstance(part, (list, tuple)) and part and isinstance(part[0], str) and ":" in part[0]:
+            part = [part[0].lstrip(":"), *part[1:]]
+        parts.append(part)
+    return "txn", parts
 
 
 def _recorded(text: str | Recording, value: Value) -> list[Operation]:
@@ -96,7 +96,7 @@ def _operation(asked: Event, answer: Event | None, invoked: int, completed: int 
     if status != OK and argument in (None, []) and answer is not None:
         do, argument = value(answer)
     result = value(answer)[1] if answer is not None and status == OK else None
-    if isinstance(argument, Mapping) and do == "read":
+    if do == "read" and isinstance(argument, Mapping):
         argument = None
     who = f"T{asked.place + 1}" if asked.process is None else asked.process
     return Operation(who, do, asked.key, hashable(argument), hashable(result), invoked,
