@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -123,7 +124,7 @@ class Source:
     def exercises(self) -> list[str]:
         return [cell.exercise for cell in self.tagged("exercise")]
 
-    @property
+    @cached_property
     def parts(self) -> list[tuple[SourceCell, ...]]:
         """Its parts, each a sitting that starts on its own; a Markdown heading "## ..." begins one."""
         starts = [at for at, cell in enumerate(self.cells) if cell.begins_part]

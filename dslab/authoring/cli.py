@@ -40,7 +40,7 @@ from dslab.authoring.replies import record_replies
 from dslab.authoring.reuse import Reuse, cells_needed, notebook_parts, running
 from dslab.authoring.review import review_warnings
 from dslab.authoring.schedule import schedule_warnings
-from dslab.authoring.source import read_source, recall_warnings, with_text_cells_named
+from dslab.authoring.source import read_source, reading_sources_once, recall_warnings, with_text_cells_named
 from dslab.authoring.tables import overload_warnings
 from dslab.common.arguments import Parser
 from dslab.common.contents import COURSE_DATA, why_outdated
@@ -298,6 +298,7 @@ def _do(path: Path, options: argparse.Namespace) -> bool:
     return True
 
 
+@reading_sources_once()
 def _renew_contents(course: Course, options: argparse.Namespace) -> tuple[list[Path], bool]:
     """Warn about the course, and renew its generated files. Return the dependent sources, and whether all is well."""
     try:

@@ -8,17 +8,20 @@ import sysconfig
 from collections.abc import Callable
 from contextlib import suppress
 from contextvars import ContextVar
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from glob import glob
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
+from dslab.authoring.cells import Source
 from dslab.common.outputs import replace_file
 from dslab.common.places import PACKAGE
 
 _Result = TypeVar("_Result")
 # No cell reads the manual or the sources. The rest is left behind by building, running or editing a notebook.
 _NO_INPUT = re.compile(r"^(docs|source|notebooks)[/\\]|__pycache__|my-programs|dslab-\w+\.json|(\.sha256|\.ipynb|~)$")
+_KNOWN_MODULES = "dslab|collections|fractions|itertools|math|matplotlib|random|typing"
+USES_OTHER_FILES = re.compile(rf"(?m)^\s*(?:import .*,|(?:from|import) (?!(?:{_KNOWN_MODULES})\b))|\bopen\(")
 
 
 def digest(*values: object) -> str:
@@ -41,6 +44,13 @@ class LastBuild:
         libraries = sorted(Path(sysconfig.get_path("purelib")).glob("*.dist-info"))
         self._package = digest(input_files(PACKAGE), libraries)
 
+    @cached_property
+    def beside_lessons(self) -> str:
+        """A digest of the settings and drawings in source/. Ask for it only after the build has renewed those."""
+        files = input_files(self.folder / "source")
+        parts = sorted(self.folder.glob("source/[0-9]*/*/"))  # a text omits the drawing of a folder that is gone
+        return digest(parts, {file: content for file, content in files.items() if file.suffix in (".toml", ".svg")})
+
     def _file(self, name: object) -> Path:
         return self.folder / "source" / "__pycache__" / digest(self.folder, name)[:24]
 
@@ -57,6 +67,13 @@ class LastBuild:
             self._file(name).with_name(".gitignore").write_bytes(b"*\n")
             replace_file(self._file(name), pickle.dumps((digest(self._package, inputs), value)))
 
+    def recall(self, name: object, inputs: object, compute: Callable[[], _Result]) -> _Result:
+        """Return the recorded value, or else compute and record it."""
+        if (result := self.read(name, inputs)) is None:
+            result = compute()
+            self.write(name, inputs, result)
+        return cast(_Result, result)
+
 
 LAST_BUILD: ContextVar[LastBuild] = ContextVar("last_build")  # set while handouts are built
 
@@ -68,9 +85,14 @@ def remembered(function: Callable[[Path, Any], _Result]) -> Callable[[Path, Any]
     def recall(path: Path, content: Any) -> _Result:
         if (last_build := LAST_BUILD.get(None)) is None:
             return function(path, content)
-        if (result := last_build.read((function.__name__, path), content)) is None:
-            result = function(path, content)
-            last_build.write((function.__name__, path), content, result)
-        return cast(_Result, result)
+        return last_build.recall((function.__name__, path), content, lambda: function(path, content))
 
     return recall
+
+
+def derived(name: str, source: Source, compute: Callable[[], _Result]) -> _Result:
+    """Return what `compute` makes of a source. Besides it, only the course's settings and drawings may matter."""
+    last_build = LAST_BUILD.get(None)
+    if last_build is None or any(USES_OTHER_FILES.search(key.text) for key in source.answer_keys):
+        return compute()
+    return last_build.recall((name, source.path), (source, last_build.beside_lessons), compute)

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from xml.etree import ElementTree
 
 from dslab.authoring.cells import BuildError
+from dslab.authoring.last_build import remembered
 
 # A drawing in a Markdown cell. A workshop names that of a part as ../02_consensus/raft/roles.svg.
 DRAWN = re.compile(r"^!\[\]\(((?:\.\./\d\d_\w+/[\w-]+/)?[\w.-]+)\.svg\)$", re.MULTILINE)
@@ -40,8 +41,14 @@ def picture(path: Path, step: int | None = None) -> Picture:
     Raises:
         BuildError: the file is no SVG with a viewBox and a title.
     """
+    return _picture(path, (path.read_bytes(), step))
+
+
+@remembered
+def _picture(path: Path, content: tuple[bytes, int | None]) -> Picture:
+    data, step = content
     try:
-        root = ElementTree.fromstring(path.read_bytes())
+        root = ElementTree.fromstring(data)
         _, _, width, height = root.attrib["viewBox"].split()
         head_size, style = (10, _RUN_STYLE) if root.get("class") == "run" else (15, "")
         _dress(root, set(), step)

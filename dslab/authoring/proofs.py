@@ -4,6 +4,7 @@ name promises, a call of the shipped solution earns nothing, and nothing of the 
 from __future__ import annotations
 
 import ast
+import math
 import re
 import sys
 from collections.abc import Sequence
@@ -51,6 +52,7 @@ _REMEDY = "Students can read it there, so remove that copy or write one of the t
 _REPAIR_REMEDY = " If the copy is in a faulty class that students repair, derive your answer's class from that class."
 
 _WITH_SERVICE = 2  # mutants that are judged of an exercise whose checks start a real service
+_RUNS_PER_WORKER = 20  # starting a worker and its kernel costs about as much as this many runs
 
 
 class _Run(NamedTuple):
@@ -109,7 +111,10 @@ def leaks(source: Source, student: NotebookNode, beside: Beside = NOTHING) -> li
     places |= {f'the key "{key.name}", which students get': key.text for _, key in source.checked}
     places |= {f'the file "{name}"': data.decode("utf-8", "replace") for name, data in beside.files[: beside.given]}
     repairs = _repairs(source, beside)
-    return [leak for place, text in places.items() for leak in _leaks_in(source, place, text, repairs)]
+    # A line that the author also wrote in the open (an import, a signature) is no secret of a hidden cell.
+    public = [cell for cell in source.cells if not _SECRET_TAGS & set(cell.tags)]
+    open_text = _squeezed("\n".join(regions.stub_of(cell.text) for cell in public))
+    return [leak for place, text in places.items() for leak in _leaks_in(source, place, text, repairs, open_text)]
 
 
 def _classes_in(code: str) -> list[ast.ClassDef]:
@@ -155,21 +160,20 @@ def _repairs(source: Source, beside: Beside) -> list[_Repair]:
     return repairs
 
 
-def _leaks_in(source: Source, place: str, text: str, repairs: list[_Repair]) -> list[str]:
+def _leaks_in(source: Source, place: str, text: str, repairs: list[_Repair], open_text: str) -> list[str]:
     shown = _squeezed(text)
-    # A line that the author also wrote in the open (an import, a signature) is no secret of a hidden cell.
-    public = [cell for cell in source.cells if not _SECRET_TAGS & set(cell.tags)]
-    open_text = _squeezed("\n".join(regions.stub_of(cell.text) for cell in public))
     found = []
     for cell in source.cells:
         secret = _SECRET_TAGS & set(cell.tags)
         if secret and cell.name in shown:
             found.append(f'the name of the cell "{cell.name}" is in {place}')
         faulty = {method for repair in repairs if repair.exercise == cell.exercise for method in repair.methods}
-        for number, line in enumerate(cell.text.split("\n"), start=1):
+        solution = regions.solution_lines(cell.text) if cell.is_code("exercise") else []
+        lines = cell.text.split("\n") if secret or solution else []
+        for number, line in enumerate(lines, start=1):
             bare = _squeezed(line)
-            is_solution = cell.is_code("exercise") and line in regions.solution_lines(cell.text)
-            if len(bare) < _SECRET or _CALL.fullmatch(bare) or not (secret or is_solution) or bare not in shown:
+            is_solution = line in solution
+            if len(bare) < _SECRET or not (secret or is_solution) or bare not in shown or _CALL.fullmatch(bare):
                 continue
             # A repair keeps lines of the faulty class. A copy anywhere else may belong to a right class.
             kept = sum(method.count(bare) for method in faulty if method in shown)
@@ -242,6 +246,8 @@ def _run_one(assignment: Assignment, beside: Beside, seconds: float, layers: tup
 
 def _run_all(assignment: Assignment, runs: Sequence[_Run], beside: Beside, workers: int, timeout: float) -> list[Ran]:
     """What became of every run, in order."""
+    if not any(cell.service for cell in assignment.answers):  # a run with a service takes much longer
+        workers = min(workers, math.ceil(len(runs) / _RUNS_PER_WORKER))
     layers = tuple(layer.name for layer in confinement.probe() if layer.works)
     processes = Processes(worker.close, first=0)
     one = partial(processes.call, _run_one, assignment, beside, timeout, layers)
@@ -283,7 +289,7 @@ def prove(
         section: the whole source, if `source` is only a part. An answer may leak into any other part.
         beside: the files beside it.
         all_mutants: judge every mutant, also of exercises with a real service.
-        workers: processes that run them.
+        workers: the most processes that run them.
         timeout: seconds that an answer may use in one cell.
     """
     problems = [*leaks(section or source, student, beside), *problem_flaws(source)]

@@ -12,7 +12,7 @@ from nbformat import NotebookNode
 from dslab.authoring.cells import Source
 from dslab.authoring.folders import notebook_place
 from dslab.authoring.generated import FILES
-from dslab.authoring.last_build import LAST_BUILD, digest, input_files
+from dslab.authoring.last_build import LAST_BUILD, derived, digest, input_files
 from dslab.authoring.notebooks import SKIP_TAG, student_notebook
 from dslab.check.exercises.modules import imported_names, top_level
 from dslab.common.contents import PROBLEMS, read_contents, read_data, read_outline
@@ -30,6 +30,8 @@ _SHARES_STATE = re.compile(
 _CHANGES = re.compile(r"(?m)^\s*(\w+)[.\[][^(=\n]*(?:=(?!=)|\b(?:append|extend|insert|add|update|pop|remove|clear)\()")
 _TAKES_OLD_VALUE = re.compile(r"""(?m)yours_or\(\s*["'](\w+)|^(\w+) *(?:[-+*/|&]=|=.*\b\2\b)""")
 _STATELESS = {"dslab", "builtins", "collections", "dataclasses", "functools", "itertools", "json", "math", "typing"}
+_STATELESS |= {"base64", "secrets", "time"}
+_CLUSTERS = ("kafka", "zookeeper")  # the package starts each of these once, and all labs in a kernel share it
 
 
 def running(cells: list[NotebookNode]) -> list[NotebookNode]:
@@ -66,7 +68,13 @@ def _can_affect(earlier: str, later: str) -> bool:
     modules = {*map(top_level, imported_names(earlier))} & {*map(top_level, imported_names(later))} - _STATELESS
     taken = names_in(later)[1] | {*map("".join, _TAKES_OLD_VALUE.findall(later))}
     changed = any(re.search(rf"import (\([^)]*|.*)\b{name}\b", earlier) for name in _CHANGES.findall(earlier))
-    return bool(_SHARES_STATE.search(f"{earlier}\n{later}") or modules or changed or taken & names_in(earlier)[0])
+    shared = modules or any(name in earlier.lower() and name in later.lower() for name in _CLUSTERS)
+    return bool(_SHARES_STATE.search(f"{earlier}\n{later}") or shared or changed or taken & names_in(earlier)[0])
+
+
+def _digest_and_code(source: Source) -> tuple[str, str]:
+    notebook = student_notebook(source)
+    return digest(notebook), _code_of(notebook.cells)
 
 
 class Reuse:
@@ -75,23 +83,22 @@ class Reuse:
     def __init__(self, source: Source) -> None:
         self._source, self._last_build = source, LAST_BUILD.get()
         self._folder = self._last_build.folder
-        self._notebook = student_notebook(source)
         self._file = self._folder / notebook_place(source.path)
-        code = _code_of(self._notebook.cells)
+        self._own = self._last_build.files.keys() - {self._folder / name for name in FILES}
+        self._data = {file for file in self._own if file.is_relative_to(self._folder / "data")}
+        assembled, code = derived("notebook", source, lambda: _digest_and_code(source))
         self._inputs = self._files_of(code)
-        self._made_from = digest(self._notebook, self._inputs, self._shown_by(code))
+        self._made_from = digest(assembled, self._inputs, self._shown_by(code))
 
     def _files_of(self, code: str) -> dict[Path, str]:
         """Return the data files. If the code may use another file of the lecturer's, return all of those too."""
-        own = [file for file in self._last_build.files if file.relative_to(self._folder) not in FILES]
-        data = [file for file in own if file.is_relative_to(self._folder / "data")]
-        names = [file.parent.name if file.stem == "__init__" else file.stem for file in own if file not in data]
+        names = [file.parent.name if file.stem == "__init__" else file.stem for file in self._own - self._data]
         uses_own = _READS_ANY_FILE.search(code) or any(re.search(rf"\b{re.escape(name)}\b", code) for name in names)
-        return {file: self._last_build.files[file] for file in (own if uses_own else data)}
+        return {file: self._last_build.files[file] for file in sorted(self._own if uses_own else self._data)}
 
     def _shown_by(self, code: str) -> list[object]:
         """Return what the code can show of the generated files. Labs read the notes too, but save nothing of them."""
-        modules = [file for file in self._files_of(code).keys() - self._files_of("") if file.suffix == ".py"]
+        modules = [file for file in self._files_of(code).keys() - self._data if file.suffix == ".py"]
         code = "\n".join([code, *(module.read_text("utf-8", "replace") for module in sorted(modules))])
         outline, contents = read_outline(self._folder), read_contents(self._folder)
         for exercise in (exercise for notebook in contents.notebooks for exercise in notebook.exercises):
@@ -114,7 +121,7 @@ class Reuse:
     def execute(self, run: Callable[[list[NotebookNode]], NotebookNode]) -> NotebookNode:
         """Return the notebook with all its outputs, and keep them. `run` executes only the given cells."""
         saved = self._last_build.read(f"outputs of {self._file}", self._inputs) or {}
-        parts = notebook_parts(self._source, self._notebook)
+        parts = notebook_parts(self._source, student_notebook(self._source))
         needed = {name: cells_needed(parts, name) for name, part in parts.items() if running(part)}
         keys = {name: digest(needed[name], self._shown_by(_code_of(parts[name]))) for name in needed}
         notebook = run([cell for name, key in keys.items() if key not in saved for cell in needed[name]])

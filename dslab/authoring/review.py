@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
+from functools import partial
 from html import escape
 from pathlib import Path
 from typing import Any
@@ -14,6 +15,7 @@ from markdown_it import MarkdownIt
 from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import notebook_place
+from dslab.authoring.last_build import derived
 from dslab.authoring.parts import Part, parts_of, title_of
 from dslab.authoring.pictures import with_drawings
 from dslab.authoring.questions import keys_in
@@ -62,7 +64,7 @@ def review_data_of(folder: Path) -> str | None:
             summary = _html(summary_of(cells))
             lessons[key] = {"title": heading, "place": place, "cell": cells[0].name, "summary": summary}
             lesson_of |= {cell.name: key for cell in cells}
-        for name, question in _questions_in(source, course):
+        for name, question in derived("review", source, partial(_questions_in, source, course)):
             questions.setdefault(name, {"lesson": lesson_of.get(name, source.name), **question})
     asked = {name: question for name, question in questions.items() if "html" in question}
     unasked = {name: question for name, question in questions.items() if name not in asked}
@@ -82,11 +84,12 @@ def review_warnings(course: Course) -> Iterator[str]:
             yield str(set_ups.error(name, f'Review cannot ask "{name}", as its part lacks "{words}": quote it anew'))
 
 
-def _questions_in(source: Source, course: Course) -> Iterator[tuple[str, dict[str, str]]]:
-    """Yield the checked problems and the predictions. One that Review cannot ask has no "html"."""
+def _questions_in(source: Source, course: Course) -> list[tuple[str, dict[str, str]]]:
+    """Return the checked problems and the predictions. One that Review cannot ask has no "html"."""
     keys = keys_in(source)
     left_out = course.catalogue.names("not_reviewed")
     set_ups = read_settings(course.folder / _SET_UPS)
+    questions = []
     for all_cells in source.parts:
         # Students can read the data, so a question must not draw on a cell that holds an answer.
         cells = tuple(cell for cell in all_cells if _EXERCISE_TAGS.isdisjoint(cell.tags))
@@ -104,7 +107,8 @@ def _questions_in(source: Source, course: Course) -> Iterator[tuple[str, dict[st
                     question |= _texts_of(cell, key, part, set_ups.get(cell.name, str))
                 except MissingQuotationError as words:
                     question["missing"] = str(words)
-            yield cell.name, question
+            questions.append((cell.name, question))
+    return questions
 
 
 def _texts_of(cell: SourceCell, key: Problem | FalseLine | None, part: Part, template: str | None) -> dict[str, str]:

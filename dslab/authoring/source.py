@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import replace
 from pathlib import Path
 from random import Random
@@ -30,6 +32,7 @@ _BAD_TAGS = re.compile(r"\btags=(?!\[)")
 _UNNAMED_TEXT = re.compile(r"(?m)^\ufeff?# %% \[(?:markdown|md)\](?!.*(?:\bname\b|written|hints))")
 _PROGRAM, _TAKE_AWAY = "# %%program", "# %%take_away"
 _JUPYTEXT = ("lines_to_next_cell", "cell_marker")  # its own notes, not the author's
+_ALREADY_READ: ContextVar[dict[object, Source]] = ContextVar("already_read")
 
 
 def _headers(text: str) -> list[tuple[int, str]]:
@@ -194,6 +197,16 @@ def recall_warnings(course: Course) -> Iterator[str]:
                 yield str(source.error(cell, f"{words}: {advice}"))
 
 
+@contextmanager
+def reading_sources_once() -> Iterator[None]:
+    """Let `read_source` read each source only once in this block, which must not change what a source contains."""
+    token = _ALREADY_READ.set({})
+    try:
+        yield
+    finally:
+        _ALREADY_READ.reset(token)
+
+
 def read_source(path: Path, course: Course | None = None, *, whole: bool = False, with_moved: bool = False) -> Source:
     """Read a source as its course has it; raises BuildError as parse_source does.
 
@@ -206,6 +219,14 @@ def read_source(path: Path, course: Course | None = None, *, whole: bool = False
     if not path.exists() and path.with_suffix("").is_dir():
         path = path.with_suffix("")
     course = course or read_course(folder_of(path.absolute()))
+    already_read = _ALREADY_READ.get({})
+    key = (path, course.settings.path, whole, with_moved)
+    if key not in already_read:
+        already_read[key] = _read_source(path, course, whole, with_moved)
+    return already_read[key]
+
+
+def _read_source(path: Path, course: Course, whole: bool, with_moved: bool) -> Source:
     parts = course.all_parts_of(path)
     if path.is_dir():
         if not whole:

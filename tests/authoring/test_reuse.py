@@ -8,7 +8,7 @@ import sys
 import nbformat
 import pytest
 
-from dslab.authoring import cli, last_build
+from dslab.authoring import cli, last_build, reuse
 from dslab.authoring.reuse import cells_needed
 from dslab.common.places import PACKAGE
 
@@ -144,6 +144,34 @@ def test_an_edit_runs_only_what_it_can_reach(folder, dry_build, name, old, new, 
     assert dry_build() == ALL
 
 
+def test_a_current_notebook_is_not_assembled(dry_build, monkeypatch):
+    monkeypatch.delattr(reuse, "student_notebook")
+    assert dry_build("--changed") == set()
+
+
+def test_an_edited_drawing_reaches_the_notebook(folder, dry_build):
+    drawing = (folder / GREET).with_name("wave.svg")
+    drawing.write_text('<svg viewBox="0 0 9 9"><title>A small wave.</title></svg>')
+    edit(folder / GREET, "says hello.\n", "says hello.\n#\n# ![](wave.svg)\n")
+    dry_build("--changed")
+    edit(drawing, "small", "large")
+    assert dry_build("--changed") == set()
+    assert "A large wave." in (folder / NOTEBOOK).read_text("utf-8")
+
+
+@pytest.mark.parametrize(
+    ("code", "uses_others"),
+    [
+        ("from dslab.problems import Choice, Problem\nimport math", False),
+        ("import dslab, mine", True),
+        ("from dslab_extras import rates", True),
+        ("rates = open('rates.csv').read()", True),
+    ],
+)
+def test_a_key_or_figure_that_may_use_another_file_is_recognised(code, uses_others):
+    assert bool(last_build.USES_OTHER_FILES.search(code)) == uses_others
+
+
 def test_a_damaged_record_is_no_record(folder, dry_build):
     for file in (folder / "source/__pycache__").iterdir():
         file.write_bytes(file.read_bytes()[:50])
@@ -218,6 +246,8 @@ def test_an_edit_of_the_package_reaches_the_notebook(folder, tmp_path):
         ("total = 1", "total += 1", True),
         ("open('file', 'w')", "1", True),
         ("%config Something.x = 1", "1", True),
+        ("from dslab import KafkaLab", "from dslab.lessons.kafka import lessons", True),
+        ("import time", "import time", False),
     ],
 )
 def test_a_part_runs_after_those_that_can_affect_it(earlier, later, is_needed):

@@ -9,12 +9,11 @@ from pathlib import Path
 
 from dslab.authoring.cells import BuildError
 from dslab.authoring.edits import write_built
-from dslab.authoring.last_build import remembered
+from dslab.authoring.last_build import USES_OTHER_FILES, remembered
 
 from .drawing import SIGNATURE, draw
 
 SCRIPT = "figures.py"
-_USES_OTHER_FILES = re.compile(rb"(?m)^\s*(?:from|import) (?!dslab|typing)|\bopen\(")
 
 
 def _draw_all(script: Path, _code: bytes) -> dict[str, str]:
@@ -35,7 +34,8 @@ def renew_figures(folder: Path, *, write: bool = True) -> list[Path]:
         return []  # a lecturer may have another tool of this name
     try:
         code = script.read_bytes()
-        drawings = _draw_all(script, code) if _USES_OTHER_FILES.search(code) else remembered(_draw_all)(script, code)
+        draw_all = _draw_all if USES_OTHER_FILES.search(code.decode("utf-8", "replace")) else remembered(_draw_all)
+        drawings = draw_all(script, code)
     except Exception as error:
         lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(script)]
         line = lines[-1] if lines else getattr(error, "lineno", None)
