@@ -142,6 +142,8 @@ def _executed(source: Source, folder: Path, labs: Labs, only: list[NotebookNode]
         if cell.is_code("check") and (_JUDGE.search(cell.text) or what.startswith("raises CheckFailed")):
             words = (f"{words.rstrip().removesuffix('.')}. This happened with the untouched stub, "
                      "so look for the mistake in the check, its cases or the given code")
+            if what.startswith("raises CheckFailed"):
+                words += ". If the stub is a class, give it a handler that raises NotImplementedError"
         elif cell.is_code("check") and "assert" not in cell.text:
             words += (": test the answer with `assert` in the check's own cell, so that a stub is reported as \"not "
                       'answered yet"')
@@ -321,7 +323,7 @@ def _renew_contents(course: Course, options: argparse.Namespace) -> tuple[list[P
             print(f'{course.folder / name} is out of date: run "{command_line("build")}" and commit the result',
                   file=sys.stderr)
         return [], not outdated
-    if options.changed:
+    if options.changed and not options.names:
         return [path for path in course.sources if not Reuse(read_source(path, course)).is_current()], True
     if COURSE_DATA in outdated:
         return [*stale_sources(course), *showing_contents(course)], True

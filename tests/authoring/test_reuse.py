@@ -144,6 +144,16 @@ def test_an_edit_runs_only_what_it_can_reach(folder, dry_build, name, old, new, 
     assert dry_build() == ALL
 
 
+def test_a_name_keeps_the_build_from_other_notebooks(folder, dry_build):
+    (folder / "source/02_more.py").write_text(COUNTING.replace("count-", "more-").replace("## ", "# "), "utf-8")
+    with (folder / "source/course.toml").open("a", encoding="utf-8") as settings:
+        settings.write('[[section]]\nname = "02-more"\n')
+    assert "more" in dry_build("--changed")
+    edit(folder / "data/table.csv", "2", "3")
+    assert dry_build("--changed", "01-sums") == ALL
+    assert dry_build("--changed") == {"more"}
+
+
 def test_a_current_notebook_is_not_assembled(dry_build, monkeypatch):
     monkeypatch.delattr(reuse, "student_notebook")
     assert dry_build("--changed") == set()
