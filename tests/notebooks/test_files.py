@@ -6,6 +6,7 @@ import pytest
 from dslab.authoring.cli import main as build
 from dslab.authoring.course import read_course, sources_in
 from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_name, notebook_place
+from dslab.authoring.notebooks import READERS_NOTE
 from dslab.authoring.source import read_source
 from dslab.grading.reading.hand_in_file import read_notebook
 from dslab.release.assignment import main as release
@@ -48,7 +49,9 @@ def test_no_saved_chart_shows_an_error(source):
     [path for path in SOURCES if read_source(path).exercises], real_services=False))
 def test_release_makes_the_committed_notebook_from_the_instructors(source, tmp_path):
     def texts(path):
-        return {cell.id: cell.source for cell in read_notebook(path).cells}
+        cells = read_notebook(path).cells
+        # An assignment is not run, so it has no saved pictures and lacks the note about them.
+        return {cell.id: cell.source.replace(f"\n\n{READERS_NOTE}", "") for cell in cells}
 
     place = notebook_place(source)
     assert build([notebook_name(source), "--instructor", str(tmp_path / "own")]) == 0

@@ -60,7 +60,7 @@ def test_problem_1(size, smaller_side):
 
 
 @pytest.mark.parametrize(("begins", "result"), [(1, None), (39, None), (41, "1")])
-def test_problem_2_a_fast_store_is_stale_until_a_message_can_arrive(begins, result):
+def test_problem_3_a_fast_store_is_stale_until_a_message_can_arrive(begins, result):
     schedule = [at(0, "link", source=a, target=b, latency=40) for a, b in (("n1", "n2"), ("n2", "n1"))]
     schedule += [request(0, "c1", WRITE), request(begins, "c2", READ)]
     assert results(quorum.cluster(2, clients=2, latency=0, disk=0, N=2, R=1, W=1), schedule) == ["1", result]
@@ -81,7 +81,7 @@ class Trusting(raft.Server):
             self.send(sender, ClientReply(m.number, True, self.store.get(m.command) if fresh else "refused"))
 
 
-def test_problem_3():
+def test_problem_2():
     schedule = [ELECT, cut_off(400, "n3"), request(500, "c1", WRITE), request(800, "c3", READ),
                 request(1_600, "c3", READ)]
     assert results(raft.cluster(3, clients=3, server=Trusting), schedule) == ["1", None, "refused"]

@@ -54,7 +54,7 @@ def test_correct_peers_agree_after_a_crash_only_if_they_relay(peer, agree):
     assert all(map(agrees, range(30))) == agree
 
 
-def test_the_vectors_of_problem_1():
+def test_the_vectors_of_problem_3():
     graph = nx.DiGraph([("a1", "a2"), ("a1", "b1"), ("b1", "b2"), ("b2", "c2"), ("c1", "c2")])
     pasts = ["".join(nx.ancestors(graph, event)) + event for event in sorted(graph)]
     assert [[past.count(peer) for peer in "abc"] for past in pasts] == [
@@ -62,7 +62,7 @@ def test_the_vectors_of_problem_1():
 
 
 @pytest.mark.parametrize(("peer", "b_at_cem"), [(Peer, 9), (variants.ByAuthor, 4)])
-def test_the_times_of_problem_2(peer, b_at_cem):
+def test_the_times_of_problem_1(peer, b_at_cem):
     script = (chat.Cue("Ada", "a", 1), chat.Cue("Ben", "b", 3), chat.Cue("Cem", "c", 5))
     trace = run(causal_delivery.cluster(peer, script=script, latency=1),
                 at(0, "link", source="Ada", target="Cem", latency=8),

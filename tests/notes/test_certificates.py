@@ -64,7 +64,7 @@ def test_problem_1():
         Identity(authority.issue("evil.test").key, authority.issue("shop.test").certificate).server_context()
 
 
-def test_problem_2_a_built_in_key_replaces_the_three_checks():
+def test_problem_3_a_built_in_key_replaces_the_three_checks():
     authority = Authority()
     shop = authority.issue("another.test", expired=True)
 
@@ -79,7 +79,7 @@ def test_problem_2_a_built_in_key_replaces_the_three_checks():
     assert not app_accepts(authority.issue("shop.test"))  # a false certificate, or the shop's own with a new key
 
 
-def test_problem_3_only_the_mark_is_missing(tmp_path):
+def test_problem_2_only_the_mark_is_missing(tmp_path):
     authority = Authority()
     evil, own = authority.issue("evil.test"), Authority().issue("shop.test")
     model = own.certificate

@@ -104,7 +104,7 @@ def test_truetimes_numbers():
     assert (latest - earliest) / 2 == pytest.approx(7, abs=0.01)
 
 
-def test_problems_1_and_2():
+def test_problems_1_and_3():
     offsets = [[end - 3_000 for end in interval(samples, 3_000)] for samples in ([FIRST], [SECOND], [FIRST, SECOND])]
     assert offsets == [[210, 270], [145, 245], [210, 245]]
     assert [(sum(ends) / 2, ends[1] - ends[0]) for ends in offsets[:2]] == [(240, 60), (195, 100)]
@@ -115,7 +115,7 @@ def test_problems_1_and_2():
     assert (before, sum(before) / 2, after, sum(after) / 2) == ([2319, 2379], 2349, [2321, 2356], 2338.5)
 
 
-def test_problem_3():
+def test_problem_2():
     intervals = [(10, 20), (14, 26), (17, 40)]
     earliest, latest = zip(*intervals, strict=True)
     assert (max(earliest), min(latest), median(earliest), median(latest)) == (17, 20, 14, 26)

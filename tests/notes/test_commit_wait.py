@@ -168,7 +168,7 @@ class RepliesLate(spanner.variants.NoWait):
 
 
 @pytest.mark.parametrize(("server", "second"), [(spanner.Server, "private"), (RepliesLate, "public")])
-def test_problem_2(server, second):
+def test_problem_3(server, second):
     case = case_of(at(0, "skew", node="c2", offset=90), at(0, "skew", node="c3", offset=-90),
                    at(20, "request", command="album=private"), at(40, "request", command="album", client="c2"),
                    at(70 if server is RepliesLate else 250, "request", command="album", client="c3"))

@@ -80,7 +80,7 @@ class Fixed(FixedTimeout):
         super().listen()
 
 
-def test_problem_2():
+def test_problem_3():
     extremes = [at(100 * turn + 50, "link", source="n1", target="n2", latency=(60, 10)[turn % 2]) for turn in range(9)]
     assert suspicions([*extremes, at(900.001, "crash", node="n1")], 2_000, Fixed)[0] == [900 + 220]
 
@@ -95,7 +95,7 @@ class Resets(Detector):
         super().on_heartbeat(sender, m)
 
 
-def test_problem_3():
+def test_problem_4():
     schedule = [*pauses(range(550, 20_000, 2_000), 380), at(20_000, "crash", node="n1")]
     assert len(suspicions(schedule, 21_000, Resets)[0]) == 10 + 1
     assert len(suspicions(schedule, 21_000)[0]) == 2 + 1
@@ -116,7 +116,7 @@ class Echo(Node):
         self.send(sender, m)
 
 
-def test_problem_4_pings_end_a_mistake_after_losses():
+def test_problem_5_pings_end_a_mistake_after_losses():
     schedule = [at(50, "cut", source="n2", target="n1"), at(950, "heal"), at(2_050, "crash", node="n1")]
     assert suspicions(schedule, 3_000, Pinging, Echo) == ([20 + 250, 2_020 + 350], 350)
 

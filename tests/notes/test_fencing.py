@@ -51,7 +51,7 @@ def test_problem_1_an_accepted_write_can_be_late():
 
 
 @pytest.mark.parametrize(("rate", "late"), [(0.9, True), (0.912, True), (0.914, False), (0.95, False)])
-def test_problem_2_the_slowest_safe_clock(rate, late):
+def test_problem_3_the_slowest_safe_clock(rate, late):
     assert round(8.4 / 9.2, 3) == 0.913
     assert any(write.late for write in read_leases(leases.cases.drifting(rate=rate)).writes) == late
 
@@ -74,7 +74,7 @@ class Counter(Fenced):
     (True, [[33], [34], [33, 1], [34, 1]], [0, 0, "refused", 1]),
     (True, [[33], [33, 1], [34], [34, 2]], [0, 1, 1, 2]),
 ])
-def test_problem_3_the_counter(reads_count, commands, results):
+def test_problem_2_the_counter(reads_count, commands, results):
     system = System(Counter, 1, clients=2, client=Client, options={"reads_count": reads_count})
     schedule = [at(100 * turn, "request", client=f"c{command[0] - 32}", command=command)
                 for turn, command in enumerate(commands)]
@@ -91,7 +91,7 @@ class Comparing(Counter):
             self.send(sender, ClientReply(m.number, True, "refused"))
 
 
-def test_problem_3_a_write_that_names_the_value_read():
+def test_problem_2_a_write_that_names_the_value_read():
     schedule = [at(100 * turn, "request", client=f"c{command[0] - 32}", command=command)
                 for turn, command in enumerate([[33], [34], [33, 1], [34, 1]])]
     history = dslab.simulate(System(Comparing, 1, clients=2), seed=1, schedule=schedule, until=500).history

@@ -43,7 +43,7 @@ def test_the_rows_of_the_cell(dropped, read, capsys):
         f"{row}: The attacker {read}." for row in ("M1", "R6")]
 
 
-def test_problem_3_a_kept_number_opens_its_thirty_days():
+def test_problem_2_a_kept_number_opens_its_thirty_days():
     def key(number, share, nonces):
         return hashlib.sha256(number.exchange(share) + nonces).digest()
 

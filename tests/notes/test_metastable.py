@@ -69,14 +69,14 @@ def test_problem_1():
     assert change == approx([-10, 20, 0, -5], abs=1e-6)
 
 
-def test_problem_2():
+def test_problem_3():
     lengths = fluid(60, 5, 340, 15, long_for=4, budget=0.1)
     assert lengths[STEPS * 5 - 1] == approx(340 - 5 * 34)
     assert max(lengths[STEPS * 10 - 1:]) == 0
 
 
 @pytest.mark.parametrize(("room", "recovers"), [(500, False), (50, True)])
-def test_problem_3(monkeypatch, room, recovers):
+def test_problem_2(monkeypatch, room, recovers):
     monkeypatch.setattr(protocol, "ROOM", room)
     one = cases.slow_disk(6_000, shedding=True)
     last = [request for request in one.requests if 13_000 <= request.sent < 14_000]

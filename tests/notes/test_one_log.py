@@ -65,7 +65,7 @@ class Stays(Client):
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize(("servers", "consistency"), [({"c1": ["n2"], "c2": ["n3"]}, "sequential"),
                                                       ({"c1": ["n1"], "c2": ["n1"]}, "linearizable")])
-def test_local_reads_in_problems_2_and_3(servers, consistency, seed):
+def test_local_reads_in_problems_3_and_2(servers, consistency, seed):
     case = busy(seed, servers)
     trace = simulate(local_reads.cluster(3, client=Stays), seed=seed, schedule=case.schedule, until=case.until)
     assert check_history(trace, consistency=consistency).verdict == "ok"

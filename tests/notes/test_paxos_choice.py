@@ -88,7 +88,7 @@ class ReportsTheHighest(paxos.Acceptor):
             self.send(sender, paxos.Accepted(m.ballot))
 
 
-def test_problems_3_and_4():
+def test_problems_2_and_4():
     late = [at(25, "delay_next", source="p1", target="a3", latency=150)]
     schedule = ballot(10, "p1", "123", "3") + late + ballot(100, "p2", "12", "23") + ballot(200, "p1", "13", "13")
     case = Case("late", "", schedule, 300)

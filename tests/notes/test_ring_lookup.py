@@ -99,12 +99,12 @@ def test_problem_1():
     assert [key for key in range(64) if owner(RING, key) != owner(sorted([*RING, 18]), key)] == [15, 16, 17, 18]
 
 
-def test_remainders_in_problem_2():
+def test_remainders_in_problem_3():
     for n in range(1, 12):
         assert [h for h in range(n * (n + 1)) if h % n == h % (n + 1)] == list(range(n))
 
 
-def test_loads_in_problem_3():
+def test_loads_in_problem_2():
     def largest(ring):
         owners = [placement.owner(ring, key) for key in range(1, 2 ** 32, 2 ** 20)]
         return 10 * 60 * max(map(owners.count, set(owners))) / len(owners)

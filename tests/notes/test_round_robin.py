@@ -67,7 +67,7 @@ def test_problem_1():
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_problem_2(seed):
+def test_problem_3(seed):
     system = service((10, 10, 10), least_loaded, rate=120, duration=1_500)
     trace = dslab.simulate(system, seed=seed, schedule=[at(100, "pause", node="s3")], until=3_000)
     counts = [world.nodes["b1"].unfinished for world in trace.states() if hasattr(world.nodes["b1"], "unfinished")]
@@ -81,7 +81,7 @@ class Failing(Server):
         return self.id != "s3"
 
 
-def test_problem_3():
+def test_problem_2():
     healthy, failing = (run(service((50, 50, ms), least_loaded, server=server, rate=36, duration=30_000,
                                     equal_sizes=True)) for ms, server in ((50, Server), (1, Failing)))
     assert failing.failed() / len(failing.requests) == approx(0.5, abs=0.05)

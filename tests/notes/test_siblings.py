@@ -57,7 +57,7 @@ def test_arrivals_in_problem_1():
     assert vector == {"c1": 2, "c2": 2, "c3": 1} and values(a, b, c, a, d, [vector, "E"]) == ["E"]
 
 
-def test_the_laws_of_merging_in_problem_2():
+def test_the_laws_of_merging_in_problem_3():
     writes, random = [[{"c1": i, "c2": j}, f"{i}{j}"] for i, j in product(range(3), repeat=2)], Random(1)
     for _ in range(50):
         s, t, u = (random.sample(writes, 3) for _ in range(3))
@@ -66,13 +66,13 @@ def test_the_laws_of_merging_in_problem_2():
         assert held(*held(*x, *y), *z) == held(*x, *held(*y, *z))
 
 
-def test_the_shortened_vector_in_problem_3():
+def test_the_shortened_vector_in_problem_4():
     eggs = [{"c1": 1, "c3": 1}, "eggs milk"]
     assert values([{"c1": 1, "c2": 1}, "bread milk"], eggs) == ["bread milk", "eggs milk"]
     assert values([{"c1": 1}, "bread milk"], eggs) == ["eggs milk"]
 
 
-def test_likes_in_problem_4():
+def test_likes_in_problem_2():
     likes = values([{"c3": 5}, 5], [{"c1": 1, "c3": 5}, 6], [{"c2": 1, "c3": 5}, 6])
     assert (likes, max(likes), sum(likes)) == ([6, 6], 6, 12)
     assert sum(dynamo.joined([{"c1": 1, "c3": 5}, {"c2": 1, "c3": 5}]).values()) == 7

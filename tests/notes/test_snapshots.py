@@ -91,7 +91,7 @@ def test_both_graphs_find_the_recovery_line():
         assert tuple(saved[i][k] for i, k in enumerate(line)) == recovery_line(run, kept)
 
 
-def test_the_cuts_of_problems_1_and_3_and_the_domino_effect():
+def test_the_cuts_of_problems_3_and_2_and_the_domino_effect():
     reply = [["+m", "local", "-r"], ["-m", "+r"]]
     assert sum(consistent(reply, cut) for cut in cuts(reply)) == 8
     assert recovery_line([["+a", "-c"], ["-a", "-b", "+c"], ["+b"]], [[0, 1, 2], [0, 3], [0]]) == (1, 0, 0)
@@ -100,7 +100,7 @@ def test_the_cuts_of_problems_1_and_3_and_the_domino_effect():
     assert recovery_line(in_turn, [[0, 1, 3], [0, 2, 4]]) == (3, 4)
 
 
-def test_the_frontiers_of_problem_2():
+def test_the_frontiers_of_problem_1():
     run = [["+a", "+marker", "+b", "-c", "-d", "-e"], ["-a", "+c", "+d", "-b", "+e"]]
     possible = [cut for cut in cuts(run) if cut[0] == 2 and consistent(run, cut) and "-a" in inside(run, cut)]
     assert [run[1][count - 1] for _, count in possible] == ["-a", "+c", "+d"]

@@ -103,7 +103,7 @@ def test_problem_1(deadline, ends, expected):
 
 
 @pytest.mark.parametrize(("repaired", "pages"), [(False, "A"), (True, "")])
-def test_problem_2(repaired, pages):
+def test_problem_3(repaired, pages):
     class OutOfPaper(rpc.SavesFirst):
         def on_request(self, sender, m):
             if self.now > 500:
@@ -117,7 +117,7 @@ def test_problem_2(repaired, pages):
     assert outcome([*LOCAL, call(0, "paint A")]) == (["INVALID_ARGUMENT"], "")
 
 
-def test_problem_3():
+def test_problem_4():
     """Our server prints 60 ms after a request arrives, so the team's check would let both pages pass."""
     unanswered = [*LOCAL, at(0, "drop_next", source="n1", target="stub"), call(0, "print A within 250"),
                   call(300, "print A")]
@@ -126,7 +126,7 @@ def test_problem_3():
     assert outcome(late, until=650)[1] == "" and outcome(late, until=650 + 250) == (["DEADLINE_EXCEEDED"], "A")
 
 
-def test_problem_4():
+def test_problem_2():
     def bump(x, y):
         x[0] += 1
         y[0] += 1

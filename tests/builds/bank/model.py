@@ -124,8 +124,8 @@ class Bank(Group):
             if self.random.random() < RETRY_CHANCE:
                 number, command = self.postponed.pop(client)
                 self.log("request", client, number, command)
-        for attempt, progress in self.attempts.items():
-            if progress["decided"]:
+        for attempt, attempt_state in self.attempts.items():
+            if attempt_state["decided"]:
                 self.send_commits(attempt)
             else:
                 # A shard that stays silent may have moved without this group's knowledge.
