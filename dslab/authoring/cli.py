@@ -6,8 +6,7 @@ import argparse
 import hashlib
 import re
 import sys
-from contextlib import suppress
-from contextvars import copy_context
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -23,7 +22,7 @@ from dslab.authoring.execute import ExecutionError, Labs, execute
 from dslab.authoring.figures.files import renew_figures
 from dslab.authoring.folders import LESSON, NOTEBOOKS, OPENING, folder_of, notebook_name, notebook_place
 from dslab.authoring.generated import record_numbers, renew_files, showing_contents
-from dslab.authoring.last_build import LAST_BUILD, LastBuild
+from dslab.authoring.last_build import recording
 from dslab.authoring.lint.conditions import condition_mistakes
 from dslab.authoring.lint.names import breaches
 from dslab.authoring.lint.omissions import warnings_of
@@ -355,8 +354,6 @@ def _renew_figures(sources: list[Path], check: bool, part: Path | None = None) -
 def _prepare(options: argparse.Namespace) -> tuple[list[Path], bool]:
     """Renew the contents. Return the sources to build, and whether all is well."""
     paths = _paths(options.notebooks, options.names)
-    if not options.check and options.instructor is None:
-        LAST_BUILD.set(LastBuild(options.notebooks, reuse=options.changed))
     if not options.check:
         _name_text_cells([*dict.fromkeys(_paths(options.notebooks, []) + paths)])
     if options.instructor is not None:
@@ -381,8 +378,10 @@ def main(argv: list[str] | None = None) -> int:
     options = _parser().parse_args(arguments[1:] if arguments[:1] == ["build"] else arguments)
     if options.all_mutants and not options.check:
         _parser().error("--all-mutants needs --check")
+    writes_handouts = not options.check and options.instructor is None and options.new_part is None
     try:
-        return copy_context().run(_build, options)  # so that LAST_BUILD ends with this build
+        with recording(options.notebooks, reuse=options.changed) if writes_handouts else nullcontext():
+            return _build(options)
     except OutputError as error:
         print(error, file=sys.stderr)
         return 2

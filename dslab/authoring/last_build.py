@@ -5,8 +5,8 @@ import os
 import pickle
 import re
 import sysconfig
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import cached_property, lru_cache
 from glob import glob
@@ -76,6 +76,16 @@ class LastBuild:
 
 
 LAST_BUILD: ContextVar[LastBuild] = ContextVar("last_build")  # set while handouts are built
+
+
+@contextmanager
+def recording(folder: Path, *, reuse: bool) -> Iterator[None]:
+    """Keep the record of the build in this block."""
+    token = LAST_BUILD.set(LastBuild(folder, reuse=reuse))
+    try:
+        yield
+    finally:
+        LAST_BUILD.reset(token)
 
 
 def remembered(function: Callable[[Path, Any], _Result]) -> Callable[[Path, Any], _Result]:

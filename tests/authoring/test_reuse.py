@@ -1,5 +1,6 @@
 """`build --changed` runs only what a change can reach, and writes the same bytes as a full build."""
 
+import gc
 import re
 import shutil
 import subprocess
@@ -152,6 +153,14 @@ def test_a_name_keeps_the_build_from_other_notebooks(folder, dry_build):
     edit(folder / "data/table.csv", "2", "3")
     assert dry_build("--changed", "01-sums") == ALL
     assert dry_build("--changed") == {"more"}
+
+
+@pytest.mark.slow
+def test_a_second_build_leaves_no_event_loop_open(build, recwarn):
+    build()
+    build()
+    gc.collect()
+    assert not [warning for warning in recwarn if "event loop" in str(warning.message)]
 
 
 def test_a_current_notebook_is_not_assembled(dry_build, monkeypatch):

@@ -26,9 +26,9 @@ SECTION = "02-consensus"
 RECORD_THE_REST = """
 from dslab.authoring import cli
 course = cli.read_course()
-cli.LAST_BUILD.set(cli.LastBuild(course.folder, reuse=False))
-for path in course.sources:
-    cli.Reuse(cli.read_source(path, course)).record()
+with cli.recording(course.folder, reuse=False):
+    for path in course.sources:
+        cli.Reuse(cli.read_source(path, course)).record()
 """
 
 
